@@ -13,10 +13,12 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import dev.ensembled.driver.Driver;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.observed.Server;
 import dev.ensembled.reconciler.rollout.Decision;
 import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.telemetry.progress.ProgressListener;
 import io.quarkus.test.junit.QuarkusTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -189,6 +191,37 @@ class DaemonArchitectureTest {
                         .flatMap(each -> each.getInstanceofChecks().stream())
                         .filter(check -> check.getRawType().isAssignableTo(type)))
                 .isEmpty();
+    }
+
+    /** Classes whose entries have another lifetime than the ensemble, each with what ends them. */
+    private static final Map<String, String> OWN_LIFETIME = Map.of(
+            "Jobs", "a restore removes itself when its thread ends",
+            "Lifecycle", "tears down what is gone already",
+            "Resources", "a write, also a deletion, counts until the cache has it",
+            "LocalData", "a copy removes itself when it ends",
+            "PortAllocation", "mirrors the state directory, where the data of a removed ensemble stays",
+            "Supervisor", "mirrors the state directory, too",
+            "RolloutReport", "lives for one report",
+            "LoginSession", "rights expire",
+            "FirstStart", "belongs to a listener");
+
+    /**
+     * A map of its own would have to be forgotten by hand. Listeners are exempt: they run behind the cycles, and are told in order that
+     * an ensemble is gone. So are records, and the packages that work on one commit at a time.
+     */
+    @Test
+    void stateOfEachEnsembleIsKeptInMapsOfInMemoryState() {
+        assertThat(CLASSES.stream()
+                        .filter(not(resideInAnyPackage("..accept..", "..commitplan..", "..git..")))
+                        .filter(type -> !type.isRecord())
+                        .filter(type -> !type.isAssignableTo(Driver.Listener.class))
+                        .filter(type -> !type.isAssignableTo(ProgressListener.class))
+                        .flatMap(type -> type.getFields().stream())
+                        .filter(field -> field.getType().getName().matches(".*(Map|Set)<[\\w.]+\\.EnsembleId[,>].*"))
+                        .map(field -> field.getOwner().getSimpleName()))
+                .as("classes with a map that should be a PerEnsemble, from EnsembleStore.inMemory()")
+                .isNotEmpty()
+                .isSubsetOf(OWN_LIFETIME.keySet());
     }
 
     /** By this name they are found that need a process for themselves (src/pom.xml). */

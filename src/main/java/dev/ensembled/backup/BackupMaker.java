@@ -19,15 +19,15 @@ import dev.ensembled.reconciler.spec.model.BackupStatus;
 import dev.ensembled.reconciler.spec.model.DataSettings;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import dev.ensembled.reconciler.state.InMemoryState;
+import dev.ensembled.reconciler.state.PerEnsemble;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jboss.logging.Logger;
@@ -41,14 +41,21 @@ final class BackupMaker {
     private final Jobs jobs;
     private final Clock clock;
     private final Consumer<EnsembleId> changed;
-    private final Map<EnsembleId, KnownBackups> known = new ConcurrentHashMap<>();
+    private final PerEnsemble<KnownBackups> known;
 
-    BackupMaker(Destinations destinations, EnsembleData data, Jobs jobs, Clock clock, Consumer<EnsembleId> changed) {
+    BackupMaker(
+            Destinations destinations,
+            EnsembleData data,
+            Jobs jobs,
+            InMemoryState state,
+            Clock clock,
+            Consumer<EnsembleId> changed) {
         this.destinations = destinations;
         this.data = data;
         this.jobs = jobs;
         this.clock = clock;
         this.changed = changed;
+        this.known = state.perEnsemble();
     }
 
     /** Returns what is known now; empty if the last report holds. Reads the list of the destination from time to time. */

@@ -16,14 +16,14 @@ import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.RestoreSpec;
 import dev.ensembled.reconciler.spec.model.Zxid;
+import dev.ensembled.reconciler.state.InMemoryState;
+import dev.ensembled.reconciler.state.PerEnsemble;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jboss.logging.Logger;
 
@@ -41,7 +41,7 @@ final class BackupRestorer {
     private final Jobs jobs;
     private final Clock clock;
     private final Consumer<EnsembleId> changed;
-    private final Map<EnsembleId, Begun> begun = new ConcurrentHashMap<>();
+    private final PerEnsemble<Begun> begun;
 
     /** For what a restore was begun: a change of the spec or another request may remove what made it fail. */
     private record Cause(long generation, String request) {
@@ -61,12 +61,19 @@ final class BackupRestorer {
         }
     }
 
-    BackupRestorer(Destinations destinations, EnsembleData data, Jobs jobs, Clock clock, Consumer<EnsembleId> changed) {
+    BackupRestorer(
+            Destinations destinations,
+            EnsembleData data,
+            Jobs jobs,
+            InMemoryState state,
+            Clock clock,
+            Consumer<EnsembleId> changed) {
         this.destinations = destinations;
         this.data = data;
         this.jobs = jobs;
         this.clock = clock;
         this.changed = changed;
+        this.begun = state.perEnsemble(jobs::endRestore);
     }
 
     Filling state(Desired desired, EnsembleStatus reported) {

@@ -9,6 +9,7 @@ import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.rollout.Step;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import dev.ensembled.reconciler.state.InMemoryState;
 import java.time.Clock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -32,11 +33,12 @@ public final class BackupRuns implements BackupJobs, AutoCloseable {
             Destinations destinations,
             EnsembleData data,
             BooleanSupplier leads,
+            InMemoryState state,
             Clock clock,
             Consumer<EnsembleId> changed) {
         this.leads = leads;
-        this.maker = new BackupMaker(destinations, data, jobs, clock, changed);
-        this.restorer = new BackupRestorer(destinations, data, jobs, clock, changed);
+        this.maker = new BackupMaker(destinations, data, jobs, state, clock, changed);
+        this.restorer = new BackupRestorer(destinations, data, jobs, state, clock, changed);
     }
 
     @Override

@@ -58,10 +58,14 @@ final class Jobs implements AutoCloseable {
         restores.compute(ensemble, (id, former) -> {
             Thread next = new Thread(
                     () -> untilInterrupted(() -> {
-                        if (former != null) {
-                            end(former);
+                        try {
+                            if (former != null) {
+                                end(former);
+                            }
+                            restore.run();
+                        } finally {
+                            restores.remove(id, Thread.currentThread());
                         }
-                        restore.run();
                     }),
                     "restore");
             next.setDaemon(true);

@@ -134,11 +134,6 @@ final class KubernetesRuntime implements PlatformRuntime {
     }
 
     @Override
-    public void gone(EnsembleId id) {
-        store.events().forget(id);
-    }
-
-    @Override
     public Logins logins() {
         return new ClusterLogins(client);
     }

@@ -69,8 +69,12 @@ final class Parts {
     @Singleton
     BackupRuns backups(Configuration configuration, PlatformRuntime runtime, Instance<Driver> driver) {
         return new BackupRuns(
-                configuration.destinations(), runtime.data(), runtime.leadership()::mayAct, CLOCK, id -> driver.get()
-                        .changed(id));
+                configuration.destinations(),
+                runtime.data(),
+                runtime.leadership()::mayAct,
+                runtime.store().inMemory(),
+                CLOCK,
+                id -> driver.get().changed(id));
     }
 
     @Produces

@@ -36,7 +36,6 @@ record Reactions(EnsembleStore store, Sources sources, PlannedEvents planned) im
     @Override
     public void gone(EnsembleId id) {
         sources.resync();
-        planned.forget(id);
     }
 
     /** Whether a removal waits for a confirmation that a person has given since then. */

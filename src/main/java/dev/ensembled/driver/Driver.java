@@ -13,15 +13,14 @@ import dev.ensembled.reconciler.cycle.RetryLaterException;
 import dev.ensembled.reconciler.rollout.Decision;
 import dev.ensembled.reconciler.rollout.Gate;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
+import dev.ensembled.reconciler.state.PerEnsemble;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jboss.logging.Logger;
 
@@ -43,9 +42,9 @@ public final class Driver implements AutoCloseable {
     private final Clock clock;
     private final WorkQueue<EnsembleId> queue = new WorkQueue<>(System::nanoTime);
     private final ExponentialBackoff backoff = new ExponentialBackoff(FIRST_BACKOFF, LONGEST_BACKOFF, new Random());
-    private final FailedCycles failures = new FailedCycles();
-    private final Map<EnsembleId, Integer> staleInARow = new ConcurrentHashMap<>();
-    private final Map<EnsembleId, ReconcileResult> latestResults = new ConcurrentHashMap<>();
+    private final FailedCycles failures;
+    private final PerEnsemble<Integer> staleInARow;
+    private final PerEnsemble<ReconcileResult> latestResults;
     private final Workers workers;
     private final Listeners<Listener> listeners = new Listeners<>();
     private final Listeners<Listener> views = new Listeners<>();
@@ -75,6 +74,9 @@ public final class Driver implements AutoCloseable {
         this.requeue = requeue;
         this.clock = clock;
         this.ended = ended;
+        this.failures = new FailedCycles(store.inMemory());
+        this.staleInARow = store.inMemory().perEnsemble();
+        this.latestResults = store.inMemory().perEnsemble();
         this.workers = new Workers(clock);
     }
 
@@ -127,9 +129,6 @@ public final class Driver implements AutoCloseable {
         try {
             Optional<ReconcileCycle.Result> result = acts ? cycle.run(id) : cycle.follow(id);
             if (result.isEmpty()) {
-                failures.forget(id);
-                staleInARow.remove(id);
-                latestResults.remove(id);
                 if (acts) {
                     ended.accept(id);
                 }

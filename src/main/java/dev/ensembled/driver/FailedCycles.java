@@ -3,9 +3,9 @@ package dev.ensembled.driver;
 import dev.ensembled.common.LogEntry;
 import dev.ensembled.common.LogKey;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
-import java.util.Map;
+import dev.ensembled.reconciler.state.InMemoryState;
+import dev.ensembled.reconciler.state.PerEnsemble;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jboss.logging.Logger;
 
 /**
@@ -16,7 +16,11 @@ final class FailedCycles {
     private static final Logger LOG = Logger.getLogger(FailedCycles.class);
     private static final Row NONE = new Row(0, Optional.empty());
 
-    private final Map<EnsembleId, Row> rows = new ConcurrentHashMap<>();
+    private final PerEnsemble<Row> rows;
+
+    FailedCycles(InMemoryState state) {
+        this.rows = state.perEnsemble();
+    }
 
     /**
      * Failures in a row.
@@ -70,9 +74,5 @@ final class FailedCycles {
                     .with(LogKey.ENSEMBLE, id)
                     .info(LOG);
         }
-    }
-
-    void forget(EnsembleId id) {
-        rows.remove(id);
     }
 }

@@ -86,8 +86,8 @@ public final class KubernetesPlatform implements Platform, DryRun {
     private final RevisionNames revisions;
     private final CurrentShapes shapes;
     private final DriftConflict conflict;
-    private final LastComparisons comparisons = new LastComparisons();
-    private final RecentWrites writes = new RecentWrites();
+    private final LastComparisons comparisons;
+    private final RecentWrites writes;
     private final Disruptions disruptions;
     private final KubernetesSteps steps;
 
@@ -104,6 +104,8 @@ public final class KubernetesPlatform implements Platform, DryRun {
             Administration administration,
             Clock clock) {
         this.cache = cache;
+        this.comparisons = new LastComparisons(cache.inMemory());
+        this.writes = new RecentWrites(cache.inMemory());
         this.fresh = new FreshObjects(client);
         this.clock = clock;
         this.members = new Members(servers, new PodEvents(client, clock), new ServerLog(client, clock), clock);

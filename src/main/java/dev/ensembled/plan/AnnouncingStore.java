@@ -40,7 +40,7 @@ public record AnnouncingStore(EnsembleStore store, PlannedEvents events) impleme
                 try {
                     changes.accept(resource, source);
                 } catch (RuntimeException e) {
-                    events.forget(id);
+                    events.notAccepted(id);
                     throw e;
                 }
             }

@@ -15,14 +15,13 @@ import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
 import dev.ensembled.reconciler.spec.model.SpecChange;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
+import dev.ensembled.reconciler.state.PerEnsemble;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -43,7 +42,7 @@ public final class PlannedEvents implements AutoCloseable {
 
     private final EnsembleStore store;
     private final Clock clock;
-    private final Map<EnsembleId, Accepting> pending = new ConcurrentHashMap<>();
+    private final PerEnsemble<Accepting> pending;
     private final ExecutorService thread = Executors.newSingleThreadExecutor(work -> {
         Thread created = new Thread(work, "planned-events");
         created.setDaemon(true);
@@ -54,6 +53,7 @@ public final class PlannedEvents implements AutoCloseable {
 
     public PlannedEvents(EnsembleStore store, Clock clock) {
         this.store = store;
+        this.pending = store.inMemory().perEnsemble();
         this.clock = clock;
     }
 
@@ -62,8 +62,8 @@ public final class PlannedEvents implements AutoCloseable {
         pending.put(id, new Accepting(commit, changes));
     }
 
-    /** The ensemble does not exist any more, or its change was not accepted. */
-    public void forget(EnsembleId id) {
+    /** The change was not accepted after all. */
+    void notAccepted(EnsembleId id) {
         pending.remove(id);
     }
 

@@ -2,6 +2,7 @@ package dev.ensembled.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ensembled.Retained;
 import dev.ensembled.backup.destination.Catalog;
 import dev.ensembled.backup.destination.Destination;
 import dev.ensembled.backup.destination.Destinations;
@@ -20,6 +21,7 @@ import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.RestoreSpec;
+import dev.ensembled.reconciler.state.InMemoryState;
 import dev.ensembled.stub.SpecBuilder;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -54,6 +56,7 @@ class BackupRunsTest {
     Path dir;
 
     private final FakeData data = new FakeData();
+    private final InMemoryState state = new InMemoryState();
     private BackupRuns runs;
 
     /** Data of one transaction; a copy fails while {@code problem} is set. */
@@ -102,6 +105,7 @@ class BackupRunsTest {
                 Destinations.of(Optional.of(file), Optional.of(dir.resolve("default"))),
                 data,
                 () -> true,
+                state,
                 Clock.systemUTC(),
                 id -> {});
     }
@@ -164,6 +168,7 @@ class BackupRunsTest {
                 Destinations.of(Optional.empty(), Optional.of(dir.resolve("default"))),
                 data,
                 () -> true,
+                state,
                 Clock.systemUTC(),
                 id -> {});
 
@@ -233,6 +238,7 @@ class BackupRunsTest {
                 new Destinations(Map.of("default", destination), Set.of()),
                 data,
                 () -> true,
+                state,
                 Clock.systemUTC(),
                 id -> {});
         Desired kafka = desired(
@@ -262,8 +268,8 @@ class BackupRunsTest {
 
     @Test
     void replicaThatFollowsKnowsNothing() {
-        try (BackupRuns follower =
-                new BackupRuns(new Destinations(Map.of(), Set.of()), data, () -> false, Clock.systemUTC(), id -> {})) {
+        try (BackupRuns follower = new BackupRuns(
+                new Destinations(Map.of(), Set.of()), data, () -> false, state, Clock.systemUTC(), id -> {})) {
             assertThat(follower.observe(desired(KAFKA, keepingIn("default")), EnsembleStatus.empty()))
                     .isEqualTo(Backups.UNKNOWN);
         }
@@ -316,6 +322,20 @@ class BackupRunsTest {
         runs.observe(desired(KAFKA, keepingIn("own")), EnsembleStatus.empty());
 
         assertThat(data.interrupted.await(1, TimeUnit.MINUTES)).isTrue();
+    }
+
+    @Test
+    void removedEnsembleLeavesNoBackupStateAndNoRestoreBehind() throws Exception {
+        backUp("own");
+        data.hangs = true;
+        begin(desired(KAFKA, keepingIn("own")), "own");
+        assertThat(Retained.mentions(runs, KAFKA)).isNotEmpty();
+
+        state.forget(KAFKA);
+
+        assertThat(data.interrupted.await(1, TimeUnit.MINUTES)).isTrue();
+        Awaitility.await()
+                .untilAsserted(() -> assertThat(Retained.mentions(runs, KAFKA)).isEmpty());
     }
 
     private static RestoreSpec from(String destination) {

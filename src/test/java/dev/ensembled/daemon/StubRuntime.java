@@ -15,6 +15,7 @@ import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Revision;
 import dev.ensembled.reconciler.report.RecentEvents;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
+import dev.ensembled.reconciler.state.InMemoryState;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -76,7 +77,7 @@ record StubRuntime(
 
     @Override
     public RecentEvents events() {
-        return new RecentEvents();
+        return new RecentEvents(new InMemoryState());
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.ensembled.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ensembled.Retained;
 import dev.ensembled.reconciler.cycle.ChangedMeanwhileException;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.cycle.ReconcileCycle;
@@ -16,6 +17,9 @@ import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import dev.ensembled.stub.SpecBuilder;
 import dev.ensembled.stub.StubPlatform;
 import dev.ensembled.stub.StubStore;
+import dev.ensembled.telemetry.metrics.CycleMetrics;
+import dev.ensembled.telemetry.progress.ProgressTracker;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -78,6 +82,21 @@ class DriverTest {
         driver.start(1);
 
         eventually(() -> platform.observations(GOOD) > 2);
+    }
+
+    @Test
+    void nothingIsLeftOfARemovedEnsemble() {
+        driver.listen(new CycleMetrics(new SimpleMeterRegistry()));
+        driver.listen(new ProgressTracker((id, change) -> {}));
+        platform.failing = BAD;
+        driver.start(2);
+        eventually(() -> platform.observations(GOOD) > 2 && platform.observations(BAD) > 1);
+        assertThat(Retained.mentions(driver, GOOD)).isNotEmpty();
+
+        store.clear();
+
+        eventually(() -> Retained.mentions(driver, GOOD).isEmpty()
+                && Retained.mentions(driver, BAD).isEmpty());
     }
 
     @Test

@@ -12,6 +12,7 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
 import dev.ensembled.reconciler.spec.model.Requests;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import dev.ensembled.reconciler.spec.model.ZooKeeperEnsemble;
+import dev.ensembled.reconciler.state.InMemoryState;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.TreeMap;
 
 /** A store in memory that can fail. */
 final class MemoryStore implements EnsembleStore {
+    private final InMemoryState inMemory = new InMemoryState();
     private final Map<EnsembleId, StoredEnsemble> all = new TreeMap<>();
     private final List<String> writes = new ArrayList<>();
     private final Set<EnsembleId> broken = new HashSet<>();
@@ -34,6 +36,11 @@ final class MemoryStore implements EnsembleStore {
             throw new RetryLaterException("no answer from the API server", null);
         }
         return List.copyOf(all.values());
+    }
+
+    @Override
+    public InMemoryState inMemory() {
+        return inMemory;
     }
 
     @Override

@@ -70,6 +70,7 @@ public final class LocalEnsemble implements AutoCloseable {
                 Destinations.of(Optional.empty(), Optional.of(dir.resolve("backups"))),
                 platform.data(),
                 () -> true,
+                store.inMemory(),
                 clock,
                 id -> {});
         cycle = new ReconcileCycle(store, platform, new ZooKeeperSanityTest(platform::superPasswords), backups, clock);

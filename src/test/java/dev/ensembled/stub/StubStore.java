@@ -10,6 +10,7 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
 import dev.ensembled.reconciler.spec.model.Requests;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import dev.ensembled.reconciler.spec.model.ZooKeeperEnsemble;
+import dev.ensembled.reconciler.state.InMemoryState;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 
 /** Specs in memory with the last status of each. A source changes nothing here; a test overrides what it needs. */
 public class StubStore implements EnsembleStore {
+    private final InMemoryState inMemory = new InMemoryState();
     private final Map<EnsembleId, StoredEnsemble> all = new ConcurrentSkipListMap<>();
 
     /** Stores a spec with this status, as if it had been accepted. */
@@ -29,6 +31,11 @@ public class StubStore implements EnsembleStore {
         put(id, spec, EnsembleStatus.empty());
     }
 
+    /** Removes all ensembles. */
+    public final void clear() {
+        all.clear();
+    }
+
     protected static StoredEnsemble accepted(EnsembleId id, EnsembleSpec spec, EnsembleStatus status) {
         return new StoredEnsemble(id, spec, 1, Optional.empty(), false, Requests.NONE, status);
     }
@@ -36,6 +43,11 @@ public class StubStore implements EnsembleStore {
     @Override
     public List<StoredEnsemble> list() {
         return List.copyOf(all.values());
+    }
+
+    @Override
+    public InMemoryState inMemory() {
+        return inMemory;
     }
 
     @Override

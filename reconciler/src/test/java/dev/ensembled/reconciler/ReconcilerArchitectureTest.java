@@ -37,20 +37,21 @@ class ReconcilerArchitectureTest {
     static Stream<Arguments> packages() {
         return Stream.of(
                 Arguments.of("spec", new String[] {}),
+                Arguments.of("state", new String[] {"spec"}),
                 Arguments.of("accept", new String[] {"spec"}),
                 Arguments.of("observed", new String[] {"spec"}),
                 // Servers report a membership, and the spec asks for one, in the same type.
                 Arguments.of("desired", new String[] {"spec", "observed"}),
                 Arguments.of("plan", new String[] {"spec", "desired", "observed"}),
                 Arguments.of("rollout", new String[] {"spec", "desired", "observed", "plan"}),
-                Arguments.of("report", new String[] {"spec", "desired", "observed", "plan", "rollout"}),
+                Arguments.of("report", new String[] {"spec", "state", "desired", "observed", "plan", "rollout"}),
                 Arguments.of("history", new String[] {"spec", "observed", "plan", "rollout"}),
-                Arguments.of(
-                        "cycle",
-                        new String[] {"spec", "accept", "desired", "observed", "plan", "rollout", "report", "history"}),
-                Arguments.of(
-                        "forecast",
-                        new String[] {"spec", "desired", "observed", "plan", "rollout", "report", "history", "cycle"}),
+                Arguments.of("cycle", new String[] {
+                    "spec", "state", "accept", "desired", "observed", "plan", "rollout", "report", "history"
+                }),
+                Arguments.of("forecast", new String[] {
+                    "spec", "desired", "observed", "plan", "rollout", "report", "history", "cycle", "state"
+                }),
                 Arguments.of("commitplan", new String[] {"spec", "accept", "observed", "plan", "rollout", "forecast"}));
     }
 

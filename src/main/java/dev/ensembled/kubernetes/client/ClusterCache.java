@@ -3,6 +3,7 @@ package dev.ensembled.kubernetes.client;
 import dev.ensembled.reconciler.desired.ObjectNames;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.ZooKeeperEnsemble;
+import dev.ensembled.reconciler.state.InMemoryState;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -42,6 +43,7 @@ public final class ClusterCache implements AutoCloseable {
     /** Objects in one answer: that of a fleet would be too large for the {@link AnswerDeadline}. */
     private static final long PAGE = 500;
 
+    private final InMemoryState inMemory = new InMemoryState();
     private final Set<String> namespaces;
     private final List<Consumer<EnsembleId>> listeners = new CopyOnWriteArrayList<>();
     private final ResourceInformers<ConfigMap> configMaps;
@@ -252,5 +254,10 @@ public final class ClusterCache implements AutoCloseable {
 
     private void notifyListeners(EnsembleId id) {
         listeners.forEach(listener -> listener.accept(id));
+    }
+
+    /** What the store and the platform that share this cache keep in memory for each ensemble. */
+    public InMemoryState inMemory() {
+        return inMemory;
     }
 }

@@ -1,7 +1,8 @@
 package dev.ensembled.kubernetes.client;
 
 import dev.ensembled.reconciler.desired.ObjectNames;
-import dev.ensembled.reconciler.spec.model.EnsembleId;
+import dev.ensembled.reconciler.state.InMemoryState;
+import dev.ensembled.reconciler.state.PerEnsemble;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -14,8 +15,13 @@ import java.util.stream.Stream;
 public final class RecentWrites {
     public static final String FIELD_MANAGER = "ensembled";
 
-    private final Map<EnsembleId, Map<String, Long>> versions = new ConcurrentHashMap<>();
-    private final Map<String, String> goneUids = new ConcurrentHashMap<>();
+    private final PerEnsemble<Map<String, Long>> versions;
+    private final PerEnsemble<Map<String, String>> goneUids;
+
+    public RecentWrites(InMemoryState state) {
+        this.versions = state.perEnsemble();
+        this.goneUids = state.perEnsemble();
+    }
 
     /** Returns the key of an object. */
     public static String key(ObjectNames names, String kind, String name) {
@@ -39,7 +45,7 @@ public final class RecentWrites {
 
     /** Records that an instance was asked to end: a view in which it remains unchanged is older than that. */
     public void asked(ObjectNames names, String pod, String uid) {
-        goneUids.put(key(names, "Pod", pod), uid);
+        goneUids.computeIfAbsent(names.id(), id -> new ConcurrentHashMap<>()).put(key(names, "Pod", pod), uid);
     }
 
     public void removed(ObjectNames names, String kind, String name) {
@@ -49,9 +55,10 @@ public final class RecentWrites {
     /** Whether a view lacks something that we wrote. */
     public boolean missingIn(EnsembleObjects view, ObjectNames names) {
         Map<String, Long> written = of(names);
+        Map<String, String> gone = goneUids.getOrDefault(names.id(), Map.of());
         boolean behind = Stream.concat(view.all(), view.claims().stream()).anyMatch(object -> {
             String key = key(names, object.getKind(), object.getMetadata().getName());
-            boolean stillThere = object.getMetadata().getUid().equals(goneUids.get(key))
+            boolean stillThere = object.getMetadata().getUid().equals(gone.get(key))
                     && object.getMetadata().getDeletionTimestamp() == null;
             return stillThere || version(object) < written.getOrDefault(key, 0L);
         });

@@ -30,11 +30,18 @@ public final class DriftConflict {
         private final Deque<Instant> times = new ArrayDeque<>();
         private Duration pause = Duration.ZERO;
         private Instant until = Instant.MIN;
+
+        /** Whether nothing of this affects the next repair; the object may not exist any more. */
+        boolean isOver(Instant now) {
+            return !now.isBefore(until.plus(pause))
+                    && times.stream().allMatch(repair -> repair.isBefore(now.minus(WINDOW)));
+        }
     }
 
     /** Records that an object was repaired. */
     public synchronized void repaired(String object) {
         Instant now = clock.instant();
+        objects.values().removeIf(other -> other.isOver(now));
         Repairs repairs = objects.computeIfAbsent(object, key -> new Repairs());
         boolean onTrial = !repairs.pause.isZero() && now.isBefore(repairs.until.plus(repairs.pause));
         if (!onTrial) {

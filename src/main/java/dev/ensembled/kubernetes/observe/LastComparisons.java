@@ -6,14 +6,13 @@ import dev.ensembled.reconciler.desired.Manifests;
 import dev.ensembled.reconciler.desired.Shape;
 import dev.ensembled.reconciler.observed.ObjectState;
 import dev.ensembled.reconciler.observed.ObjectState.State;
-import dev.ensembled.reconciler.spec.model.EnsembleId;
+import dev.ensembled.reconciler.state.InMemoryState;
+import dev.ensembled.reconciler.state.PerEnsemble;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.lang.ref.SoftReference;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,7 +22,11 @@ import java.util.stream.Stream;
  * comparing their manifests costs more than everything else in a cycle. Thread-safe.
  */
 public final class LastComparisons {
-    private final Map<EnsembleId, Comparison> last = new ConcurrentHashMap<>();
+    private final PerEnsemble<Comparison> last;
+
+    public LastComparisons(InMemoryState state) {
+        this.last = state.perEnsemble();
+    }
 
     /** What a comparison depends on: the wish, and the versions of the objects that were compared with it. */
     private record Basis(Wish wish, Set<String> versions) {}

@@ -35,12 +35,13 @@ final class EventPublisher {
     private final KubernetesClient client;
     private final Resources resources;
     private final Clock clock;
-    private final RecentEvents recent = new RecentEvents();
+    private final RecentEvents recent;
     private final Map<Key, Counted> counted = new LinkedHashMap<>();
 
-    EventPublisher(KubernetesClient client, Resources resources, Clock clock) {
+    EventPublisher(KubernetesClient client, Resources resources, RecentEvents recent, Clock clock) {
         this.client = client;
         this.resources = resources;
+        this.recent = recent;
         this.clock = clock;
     }
 

@@ -21,6 +21,7 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import dev.ensembled.reconciler.spec.model.ZooKeeperEnsemble;
 import dev.ensembled.reconciler.spec.validation.Policy;
+import dev.ensembled.reconciler.state.InMemoryState;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -41,6 +42,7 @@ import org.jboss.logging.Logger;
 public final class KubernetesStore implements EnsembleStore {
     private static final Logger LOG = Logger.getLogger(KubernetesStore.class);
 
+    private final InMemoryState inMemory;
     private final KubernetesClient client;
     private final Resources resources;
     private final ResourceReader reader;
@@ -49,11 +51,12 @@ public final class KubernetesStore implements EnsembleStore {
     private final HistoryMaps histories;
 
     public KubernetesStore(KubernetesClient client, ClusterCache cache, Policy policy, Clock clock) {
+        this.inMemory = cache.inMemory();
         this.client = client;
         this.resources = new Resources(client, cache.resources());
         this.reader = new ResourceReader(client.getKubernetesSerialization(), policy);
-        this.readings = new LatestReadings(reader);
-        this.events = new EventPublisher(client, resources, clock);
+        this.readings = new LatestReadings(reader, inMemory);
+        this.events = new EventPublisher(client, resources, new RecentEvents(inMemory), clock);
         this.histories = new HistoryMaps(client);
     }
 
@@ -89,11 +92,13 @@ public final class KubernetesStore implements EnsembleStore {
     }
 
     @Override
+    public InMemoryState inMemory() {
+        return inMemory;
+    }
+
+    @Override
     public Optional<StoredEnsemble> get(EnsembleId id) {
         Optional<GenericKubernetesResource> stored = ApiFailure.calling("read " + id, () -> resources.get(id));
-        if (stored.isEmpty()) {
-            readings.forget(id);
-        }
         return stored.filter(KubernetesStore::remains).flatMap(readings::valid);
     }
 

@@ -3,14 +3,13 @@ package dev.ensembled.kubernetes.store;
 import dev.ensembled.kubernetes.store.ResourceReader.Reading;
 import dev.ensembled.kubernetes.store.ResourceReader.Spec;
 import dev.ensembled.kubernetes.store.ResourceReader.Valid;
-import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
+import dev.ensembled.reconciler.state.InMemoryState;
+import dev.ensembled.reconciler.state.PerEnsemble;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Keeps what {@link ResourceReader} read from the latest version of each resource. Each cycle, each resync and each change of a status
@@ -18,10 +17,11 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class LatestReadings {
     private final ResourceReader reader;
-    private final Map<EnsembleId, Latest> latest = new ConcurrentHashMap<>();
+    private final PerEnsemble<Latest> latest;
 
-    LatestReadings(ResourceReader reader) {
+    LatestReadings(ResourceReader reader, InMemoryState state) {
         this.reader = reader;
+        this.latest = state.perEnsemble();
     }
 
     private record Latest(String uid, Long generation, String version, Spec spec, Reading reading) {
@@ -72,9 +72,5 @@ final class LatestReadings {
                     spec,
                     reader.read(resource, spec));
         });
-    }
-
-    void forget(EnsembleId id) {
-        latest.remove(id);
     }
 }

@@ -25,10 +25,11 @@ final class EventLog {
 
     private final Path file;
     private final Clock clock;
-    private final RecentEvents recent = new RecentEvents();
+    private final RecentEvents recent;
 
-    EventLog(Path file, Clock clock) {
+    EventLog(Path file, RecentEvents recent, Clock clock) {
         this.file = file;
+        this.recent = recent;
         this.clock = clock;
     }
 

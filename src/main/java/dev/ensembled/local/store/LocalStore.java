@@ -13,6 +13,7 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import dev.ensembled.reconciler.spec.model.ZooKeeperEnsemble;
+import dev.ensembled.reconciler.state.InMemoryState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -36,6 +37,7 @@ import org.jboss.logging.Logger;
  */
 public final class LocalStore implements EnsembleStore {
     private static final Logger LOG = Logger.getLogger(LocalStore.class);
+    private final InMemoryState inMemory = new InMemoryState();
     private final StoreFiles files;
     private final RequestFiles requests;
     private final EventLog events;
@@ -45,7 +47,7 @@ public final class LocalStore implements EnsembleStore {
     public LocalStore(Path dir, Clock clock) {
         this.files = new StoreFiles(dir.resolve("store"));
         this.requests = new RequestFiles(dir.resolve("requests"));
-        this.events = new EventLog(dir.resolve("events.log"), clock);
+        this.events = new EventLog(dir.resolve("events.log"), new RecentEvents(inMemory), clock);
     }
 
     /** Sets the listener that is called for each ensemble whose spec is accepted or removed because of a commit. */
@@ -79,6 +81,11 @@ public final class LocalStore implements EnsembleStore {
             }
         }
         return unreadable;
+    }
+
+    @Override
+    public InMemoryState inMemory() {
+        return inMemory;
     }
 
     @Override
@@ -144,7 +151,6 @@ public final class LocalStore implements EnsembleStore {
 
     /** Forgets an ensemble whose servers have ended after its removal. */
     public synchronized void forget(EnsembleId id) {
-        events.recent().forget(id);
         deleteRemoval(id);
     }
 

@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.ensembled.kubernetes.client.ClusterCache;
 import dev.ensembled.kubernetes.client.KubernetesClients;
 import dev.ensembled.reconciler.report.EnsembleEvent;
+import dev.ensembled.reconciler.report.RecentEvents;
 import dev.ensembled.reconciler.report.RecentEvents.Published;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import io.fabric8.kubernetes.client.Config;
@@ -37,8 +38,11 @@ class EventPublisherTest {
         EnsembleEvent event = new EnsembleEvent(false, "RestartingMember", "restart member 2");
         try (KubernetesClient client = KubernetesClients.of(config);
                 ClusterCache cache = new ClusterCache(client, Set.of())) {
-            EventPublisher events =
-                    new EventPublisher(client, new Resources(client, cache.resources()), Clock.systemUTC());
+            EventPublisher events = new EventPublisher(
+                    client,
+                    new Resources(client, cache.resources()),
+                    new RecentEvents(cache.inMemory()),
+                    Clock.systemUTC());
 
             events.publish(ID, event);
 

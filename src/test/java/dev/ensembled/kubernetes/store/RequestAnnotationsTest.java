@@ -6,6 +6,7 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus.PendingRemoval;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
 import dev.ensembled.reconciler.spec.model.Requests;
 import dev.ensembled.reconciler.spec.validation.Policy;
+import dev.ensembled.reconciler.state.InMemoryState;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.util.List;
@@ -75,8 +76,9 @@ class RequestAnnotationsTest {
     }
 
     private static Requests requests(String manager, String operation) {
-        return ((ResourceReader.Valid) new LatestReadings(new ResourceReader(SERIALIZATION, Policy.DEFAULT))
-                        .read(resource(manager, operation)))
+        return ((ResourceReader.Valid)
+                        new LatestReadings(new ResourceReader(SERIALIZATION, Policy.DEFAULT), new InMemoryState())
+                                .read(resource(manager, operation)))
                 .accepted()
                 .requests();
     }

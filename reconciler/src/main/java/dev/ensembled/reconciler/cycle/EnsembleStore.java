@@ -6,6 +6,7 @@ import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
+import dev.ensembled.reconciler.state.InMemoryState;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -26,6 +27,9 @@ public interface EnsembleStore extends SourceStore, SourceChanges {
     }
 
     Optional<StoredEnsemble> get(EnsembleId id);
+
+    /** What this process keeps in memory for the stored ensembles. The cycle that finds one gone forgets it there. */
+    InMemoryState inMemory();
 
     /** Returns why the stored entry of an ensemble is left alone, so that {@link #get} is empty although it exists; otherwise empty. */
     default Optional<String> invalid(EnsembleId id) {

@@ -1,11 +1,9 @@
 package dev.ensembled.reconciler.cycle;
 
 import dev.ensembled.reconciler.history.History;
-import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import dev.ensembled.reconciler.state.PerEnsemble;
 
 /**
  * The histories that another replica writes. Each is read when the status has changed, and once more after that, since it is
@@ -13,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class FollowedHistories {
     private final EnsembleStore store;
-    private final Map<EnsembleId, Read> reads = new ConcurrentHashMap<>();
+    private final PerEnsemble<Read> reads;
 
     /**
      * The last read of a history.
@@ -24,6 +22,7 @@ final class FollowedHistories {
 
     FollowedHistories(EnsembleStore store) {
         this.store = store;
+        this.reads = store.inMemory().perEnsemble();
     }
 
     /** Returns the history as it is known; empty as long as it cannot be read. */
@@ -39,9 +38,5 @@ final class FollowedHistories {
             }
         }
         return last.history();
-    }
-
-    void forget(EnsembleId id) {
-        reads.remove(id);
     }
 }

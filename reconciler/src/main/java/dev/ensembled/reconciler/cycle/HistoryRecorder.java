@@ -12,11 +12,10 @@ import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.RolloutStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
+import dev.ensembled.reconciler.state.PerEnsemble;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Records what cycles did in the history of their ensemble, and writes it when it has changed. Reads the stored history
@@ -27,11 +26,13 @@ final class HistoryRecorder {
     private static final Duration PAUSE = Duration.ofMinutes(1);
 
     private final EnsembleStore store;
-    private final Map<EnsembleId, Kept> kept = new ConcurrentHashMap<>();
-    private final SeenSpecs specs = new SeenSpecs();
+    private final PerEnsemble<Kept> kept;
+    private final SeenSpecs specs;
 
     HistoryRecorder(EnsembleStore store) {
         this.store = store;
+        this.kept = store.inMemory().perEnsemble();
+        this.specs = new SeenSpecs(store.inMemory());
     }
 
     /**
@@ -59,11 +60,6 @@ final class HistoryRecorder {
         Kept failedAt(Instant now) {
             return new Kept(stored, current, now.plus(PAUSE));
         }
-    }
-
-    void forget(EnsembleId id) {
-        kept.remove(id);
-        specs.forget(id);
     }
 
     /** Notes the spec of an ensemble that another replica reconciles, so that the next change of it can be recorded here. */

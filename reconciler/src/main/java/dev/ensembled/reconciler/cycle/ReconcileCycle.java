@@ -131,8 +131,7 @@ public final class ReconcileCycle {
         Optional<StoredEnsemble> accepted = store.get(id);
         if (accepted.isEmpty()) {
             refuseInvalid(id);
-            reporter.forget(id);
-            histories.forget(id);
+            store.inMemory().forget(id);
         }
         return accepted.map(this::run);
     }
@@ -147,8 +146,7 @@ public final class ReconcileCycle {
         Optional<StoredEnsemble> accepted = store.get(id);
         if (accepted.isEmpty()) {
             refuseInvalid(id);
-            followed.forget(id);
-            histories.forget(id);
+            store.inMemory().forget(id);
         }
         return accepted.map(this::follow);
     }

@@ -7,16 +7,14 @@ import dev.ensembled.reconciler.report.StatusReport;
 import dev.ensembled.reconciler.rollout.Decision;
 import dev.ensembled.reconciler.rollout.FailingSanityTest;
 import dev.ensembled.reconciler.rollout.Step;
-import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.FailedSanityTest;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
+import dev.ensembled.reconciler.state.PerEnsemble;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Writes the status when it has changed, and publishes events. Keeps the status that it wrote last, since the store may
@@ -27,15 +25,18 @@ final class Reporter {
 
     private final EnsembleStore store;
     private final Clock clock;
-    private final Map<EnsembleId, EnsembleStatus> written = new ConcurrentHashMap<>();
+    private final PerEnsemble<EnsembleStatus> written;
     /** The disruptive step that was announced last, and not taken. */
-    private final Map<EnsembleId, String> announcedSteps = new ConcurrentHashMap<>();
+    private final PerEnsemble<String> announcedSteps;
     /** From when on another failure may be written. */
-    private final Map<EnsembleId, Instant> failures = new ConcurrentHashMap<>();
+    private final PerEnsemble<Instant> failures;
 
     Reporter(EnsembleStore store, Clock clock) {
         this.store = store;
         this.clock = clock;
+        this.written = store.inMemory().perEnsemble();
+        this.announcedSteps = store.inMemory().perEnsemble();
+        this.failures = store.inMemory().perEnsemble();
     }
 
     /** The last reported status: by this daemon, or by the one before it. */
@@ -46,12 +47,6 @@ final class Reporter {
     /** The status of an ensemble of which no replica has reported one yet; it is not written. */
     EnsembleStatus unreported(StoredEnsemble accepted, Desired desired, Observed observed, Decision decision) {
         return status(accepted, accepted.status(), desired, observed, decision);
-    }
-
-    void forget(EnsembleId id) {
-        written.remove(id);
-        announcedSteps.remove(id);
-        failures.remove(id);
     }
 
     /** Reports a decision without a step. */

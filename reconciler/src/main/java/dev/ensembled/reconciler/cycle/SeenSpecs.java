@@ -1,18 +1,21 @@
 package dev.ensembled.reconciler.cycle;
 
 import dev.ensembled.reconciler.history.RecordedChanges;
-import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
 import dev.ensembled.reconciler.spec.model.SpecChange;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
-import java.util.Map;
+import dev.ensembled.reconciler.state.InMemoryState;
+import dev.ensembled.reconciler.state.PerEnsemble;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** What the present spec of each ensemble changed, compared with the one that this process saw before. Thread-safe. */
 final class SeenSpecs {
-    private final Map<EnsembleId, Seen> specs = new ConcurrentHashMap<>();
+    private final PerEnsemble<Seen> specs;
+
+    SeenSpecs(InMemoryState state) {
+        this.specs = state.perEnsemble();
+    }
 
     private record Seen(String commit, long generation, EnsembleSpec spec, Optional<RecordedChanges> changes) {
         Seen next(StoredEnsemble accepted) {
@@ -36,9 +39,5 @@ final class SeenSpecs {
                         accepted.id(),
                         (id, before) -> before == null ? Seen.of(accepted, Optional.empty()) : before.next(accepted))
                 .changes();
-    }
-
-    void forget(EnsembleId id) {
-        specs.remove(id);
     }
 }

@@ -8,11 +8,13 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import dev.ensembled.reconciler.spec.model.ZooKeeperEnsemble;
+import dev.ensembled.reconciler.state.InMemoryState;
 import java.util.List;
 import java.util.Optional;
 
 /** The store of a forecast: one spec, and a status that is kept in memory. */
 final class ForecastStore implements EnsembleStore {
+    private final InMemoryState inMemory = new InMemoryState();
     private StoredEnsemble accepted;
 
     ForecastStore(StoredEnsemble accepted) {
@@ -22,6 +24,11 @@ final class ForecastStore implements EnsembleStore {
     @Override
     public Optional<StoredEnsemble> get(EnsembleId id) {
         return Optional.of(accepted);
+    }
+
+    @Override
+    public InMemoryState inMemory() {
+        return inMemory;
     }
 
     @Override

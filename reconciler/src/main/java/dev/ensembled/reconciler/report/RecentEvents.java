@@ -1,17 +1,21 @@
 package dev.ensembled.reconciler.report;
 
 import dev.ensembled.reconciler.spec.model.EnsembleId;
+import dev.ensembled.reconciler.state.InMemoryState;
+import dev.ensembled.reconciler.state.PerEnsemble;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /** The events that this process published last, for views. At most {@value #KEPT} of each ensemble are kept. Thread-safe. */
 public final class RecentEvents {
     public static final int KEPT = 100;
 
-    private final Map<EnsembleId, List<Published>> latest = new HashMap<>();
+    private final PerEnsemble<List<Published>> latest;
+
+    public RecentEvents(InMemoryState state) {
+        this.latest = state.perEnsemble();
+    }
 
     /** An event and the time at which it was published. */
     public record Published(Instant at, EnsembleEvent event) {}
@@ -31,10 +35,5 @@ public final class RecentEvents {
     /** Returns the events of an ensemble, oldest first. */
     public synchronized List<Published> of(EnsembleId id) {
         return List.copyOf(latest.getOrDefault(id, List.of()));
-    }
-
-    /** Forgets an ensemble that was removed. */
-    public synchronized void forget(EnsembleId id) {
-        latest.remove(id);
     }
 }

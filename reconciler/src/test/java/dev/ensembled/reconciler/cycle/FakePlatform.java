@@ -14,6 +14,7 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
 import dev.ensembled.reconciler.spec.model.Requests;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import dev.ensembled.reconciler.spec.model.ZooKeeperEnsemble;
+import dev.ensembled.reconciler.state.InMemoryState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,7 @@ import java.util.Optional;
 
 /** A test double for all ports of the cycle: returns scenes, and records what the cycle does, in order. */
 final class FakePlatform implements EnsembleStore, Platform, SanityTest {
+    private final InMemoryState inMemory = new InMemoryState();
     final List<String> log = new ArrayList<>();
     final List<EnsembleEvent> events = new ArrayList<>();
     Scene cached = Scene.of(3);
@@ -48,6 +50,11 @@ final class FakePlatform implements EnsembleStore, Platform, SanityTest {
         cached = scene;
         status = scene.observed().status();
         return this;
+    }
+
+    @Override
+    public InMemoryState inMemory() {
+        return inMemory;
     }
 
     @Override

@@ -14,12 +14,14 @@ import dev.ensembled.reconciler.spec.model.Requests;
 import dev.ensembled.reconciler.spec.model.RolloutSpec.Approval;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import dev.ensembled.reconciler.spec.model.ZooKeeperEnsemble;
+import dev.ensembled.reconciler.state.InMemoryState;
 import java.util.List;
 import java.util.Optional;
 
 /** The store port on the model, with one ensemble, its pushed spec and the requests of people. */
 public final class ModelStore implements EnsembleStore {
     public static final EnsembleId ID = new EnsembleId("streaming", "kafka");
+    private final InMemoryState inMemory = new InMemoryState();
     private final ModelCluster cluster;
     private final RemoteCalls calls;
     private PushedSpec pushedSpec;
@@ -183,6 +185,11 @@ public final class ModelStore implements EnsembleStore {
     /** The accepted spec, read without a call that may fail. */
     public StoredEnsemble accepted() {
         return new StoredEnsemble(ID, spec, generation, Optional.empty(), edited(), requests, status);
+    }
+
+    @Override
+    public InMemoryState inMemory() {
+        return inMemory;
     }
 
     @Override
