@@ -58,7 +58,7 @@ final class LocalSteps {
 
     Outcome take(Desired desired, Step.OfPlatform step, Observer observer) throws IOException {
         EnsembleId id = desired.id();
-        return step.accept(new Step.Visitor<Outcome, IOException>() {
+        return step.accept(new Step.PlatformVisitor<Outcome, IOException>() {
             @Override
             public Outcome visit(Step.Apply step) throws IOException {
                 Outcome secrets = wanted.ensureSecrets(desired, applied.of(id));

@@ -7,6 +7,7 @@ import dev.ensembled.plan.PlanRequest.File;
 import dev.ensembled.reconciler.commitplan.EnsemblePlan;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.rollout.Decision;
+import dev.ensembled.reconciler.rollout.StepKind;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import dev.ensembled.reconciler.spec.read.ParsedCommit;
 import dev.ensembled.reconciler.spec.read.SourceFile;
@@ -70,7 +71,7 @@ class RealPlanTest {
         ensemble.drive(result -> {
             result.decision()
                     .act()
-                    .filter(act -> act.step().sanityTest().isEmpty())
+                    .filter(act -> act.step().kind() != StepKind.RunningSanityTest)
                     .ifPresent(act -> steps.add(act.step().describe()));
             return result.decision() instanceof Decision.Done;
         });

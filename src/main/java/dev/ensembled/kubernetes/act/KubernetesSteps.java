@@ -55,7 +55,7 @@ public final class KubernetesSteps {
         return step.accept(new Taking(desired, ObjectNames.of(desired)));
     }
 
-    private final class Taking implements Step.Visitor<Outcome, RuntimeException> {
+    private final class Taking implements Step.PlatformVisitor<Outcome, RuntimeException> {
         private final Desired desired;
         private final ObjectNames names;
 

@@ -4,6 +4,7 @@ import dev.ensembled.reconciler.cycle.ReconcileCycle;
 import dev.ensembled.reconciler.cycle.ReconcileCycle.Attempt;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.StepKind;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
@@ -87,7 +88,7 @@ final class Progress {
 
     private static boolean changesSomething(ReconcileCycle.Result result) {
         boolean acts = result.attempt()
-                .filter(attempt -> attempt.step().sanityTest().isEmpty())
+                .filter(attempt -> attempt.step().kind() != StepKind.RunningSanityTest)
                 .isPresent();
         // A change of the membership leaves no server outdated
         boolean waits =
@@ -175,7 +176,7 @@ final class Progress {
                 });
                 rollout.ifPresent(OngoingRollout::restarted);
             }
-            if (applied && attempt.step().sanityTest().isPresent()) {
+            if (applied && attempt.step().kind() == StepKind.RunningSanityTest) {
                 proven(subject, attempt.ended());
             }
         }

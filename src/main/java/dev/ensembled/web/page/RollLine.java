@@ -7,6 +7,7 @@ import dev.ensembled.reconciler.forecast.Ending;
 import dev.ensembled.reconciler.forecast.ForecastStep;
 import dev.ensembled.reconciler.history.RecordedCommit;
 import dev.ensembled.reconciler.history.RecordedStep;
+import dev.ensembled.reconciler.rollout.StepKind;
 import dev.ensembled.reconciler.rollout.WaitsFor;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.RolloutStatus;
 import dev.ensembled.reconciler.spec.model.SafeText;
@@ -116,7 +117,7 @@ public record RollLine(
     private static List<RollStep> next(Outlook outlook, ReconcileCycle.Result result) {
         List<RollStep> next = new ArrayList<>();
         outlook.steps().stream()
-                .filter(step -> step.step().sanityTest().isEmpty())
+                .filter(step -> step.step().kind() != StepKind.RunningSanityTest)
                 .filter(step -> !isTakenNow(step, result))
                 .forEach(step -> next.add(new RollStep(
                         Progress.NEXT,

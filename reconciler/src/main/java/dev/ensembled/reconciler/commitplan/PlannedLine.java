@@ -6,6 +6,7 @@ import dev.ensembled.reconciler.forecast.Forecast;
 import dev.ensembled.reconciler.forecast.ForecastStep;
 import dev.ensembled.reconciler.observed.Server.Role;
 import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.StepKind;
 import dev.ensembled.reconciler.spec.model.SafeText;
 import dev.ensembled.reconciler.spec.model.SpecChange;
 import java.util.ArrayList;
@@ -56,8 +57,8 @@ public final class PlannedLine {
                 .filter(step -> step.step().kind().restartsMember())
                 .toList();
         long others = steps.stream()
-                .filter(step -> !step.step().kind().restartsMember()
-                        && step.step().sanityTest().isEmpty())
+                .filter(step ->
+                        !step.step().kind().restartsMember() && step.step().kind() != StepKind.RunningSanityTest)
                 .count();
         String text = restarts.isEmpty()
                 ? "no restart"

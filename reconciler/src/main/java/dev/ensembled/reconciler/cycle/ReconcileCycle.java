@@ -222,15 +222,34 @@ public final class ReconcileCycle {
     }
 
     private Outcome take(Step step, Desired desired, Observed observed) {
-        return step.ofPlatform()
-                .map(taken -> platform.act(desired, taken))
-                .or(() -> step.sanityTest()
-                        .map(test -> sanityTest.writeAndReadBack(
-                                desired.id(), observed.addressOf(test.writer()), observed.addressOf(test.reader()))))
-                .or(() -> step.backUp().map(backup -> backups.begin(desired, observed, backup)))
-                .or(() -> step.fillVolumes().map(filling -> backups.begin(desired, observed, filling)))
-                // The others only record something in the status, which the report writes.
-                .orElseGet(Outcome.Applied::new);
+        return step.accept(new Step.Visitor<>() {
+            @Override
+            public Outcome visit(Step.OfPlatform taken) {
+                return platform.act(desired, taken);
+            }
+
+            /** The report that follows each step writes the status. */
+            @Override
+            public Outcome visit(Step.OfStatus recorded) {
+                return new Outcome.Applied();
+            }
+
+            @Override
+            public Outcome visit(Step.RunSanityTest test) {
+                return sanityTest.writeAndReadBack(
+                        desired.id(), observed.addressOf(test.writer()), observed.addressOf(test.reader()));
+            }
+
+            @Override
+            public Outcome visit(Step.BackUp backup) {
+                return backups.begin(desired, observed, backup);
+            }
+
+            @Override
+            public Outcome visit(Step.FillVolumes filling) {
+                return backups.begin(desired, observed, filling);
+            }
+        });
     }
 
     private Result recorded(StoredEnsemble reported, Decision decision, Optional<Attempt> attempt, Observed observed) {

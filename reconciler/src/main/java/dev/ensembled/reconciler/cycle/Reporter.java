@@ -98,8 +98,7 @@ final class Reporter {
 
             @Override
             public EnsembleStatus visit(Outcome.SanityTestFailed failure) {
-                return report(
-                        accepted, desired, observed, act.step().sanityTest().orElseThrow(), failure);
+                return report(accepted, desired, observed, act.step(), failure);
             }
 
             @Override
@@ -118,15 +117,11 @@ final class Reporter {
 
     /** Reports a failed sanity test as a closed gate, and remembers since when it has failed for these instances. */
     private EnsembleStatus report(
-            StoredEnsemble accepted,
-            Desired desired,
-            Observed observed,
-            Step.RunSanityTest test,
-            Outcome.SanityTestFailed failure) {
+            StoredEnsemble accepted, Desired desired, Observed observed, Step test, Outcome.SanityTestFailed failure) {
         EnsembleStatus before = lastReported(accepted);
-        int member = failure.half() == Outcome.Half.WRITER ? test.writer() : test.reader();
-        FailedSanityTest failed =
-                FailingSanityTest.recordFailure(before, test.fingerprint(), member, failure.refused(), clock.instant());
+        FailedSanityTest failed = test.failure(
+                        before, failure.half() == Outcome.Half.WRITER, failure.refused(), clock.instant())
+                .orElseThrow();
         Decision decision = FailingSanityTest.decision(desired, observed, failed, failure.reason(), clock.instant());
         EnsembleStatus status = status(accepted, before, desired, observed, decision);
         EnsembleStatus remembering = status.withMemory(status.memory().failing(failed));

@@ -30,7 +30,7 @@ import java.util.function.UnaryOperator;
  * @param now the time of the effect
  */
 record StepEffect(Observed observed, Desired desired, Revision wanted, Instant now)
-        implements Step.Visitor<Observed, RuntimeException> {
+        implements Step.PlatformVisitor<Observed, RuntimeException> {
 
     /** Any port: nothing connects to a server of a forecast. */
     private static final int CLIENT_PORT = 2181;

@@ -9,6 +9,7 @@ import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.plan.RestartReason;
 import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.StepKind;
 import dev.ensembled.reconciler.spec.model.SafeText;
 import java.time.Duration;
 import java.time.Instant;
@@ -72,7 +73,7 @@ public record RecordedStep(
         Optional<Member> member =
                 step.affectedMember().flatMap(id -> member(observed, id).findFirst());
         boolean restarts = step.kind().restartsMember();
-        boolean goesOn = step.backUp().isPresent() || step.fillVolumes().isPresent();
+        boolean goesOn = step.kind() == StepKind.BackingUp || step.kind() == StepKind.FillingVolumes;
         return new RecordedStep(
                 step.kind().name(),
                 text(step.describe()),

@@ -3,6 +3,7 @@ package dev.ensembled.reconciler.history;
 import dev.ensembled.reconciler.history.RecordedCycle.Held;
 import dev.ensembled.reconciler.history.RecordedCycle.Taken;
 import dev.ensembled.reconciler.observed.Revision;
+import dev.ensembled.reconciler.rollout.StepKind;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,7 +68,7 @@ final class Recording {
 
     private void taken(Taken taken) {
         changeNewest(commit -> commit.released(taken.began()));
-        if (taken.step().sanityTest().isPresent()) {
+        if (taken.step().kind() == StepKind.RunningSanityTest) {
             return;
         }
         RecordedStep step = RecordedStep.of(taken, cycle.observed());
@@ -75,7 +76,7 @@ final class Recording {
             endSteps(before -> before.supersededBy(step));
             changeNewest(commit -> commit.withRevision(revision()));
         }
-        if (taken.step().backUp().isPresent()) {
+        if (taken.step().kind() == StepKind.BackingUp) {
             // The status lists them all; here, they would push the rollouts out
             changeNewest(commit -> commit.withSteps(commit.steps().stream()
                     .filter(before -> !before.kind().equals(step.kind()))

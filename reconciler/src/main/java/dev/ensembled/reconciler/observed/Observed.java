@@ -6,6 +6,7 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * One observation of an ensemble.
@@ -99,130 +100,74 @@ public record Observed(
 
     /** Returns this observation with these states of objects. */
     public Observed withObjects(List<ObjectState> changed) {
-        return new Observed(
-                changed,
-                target,
-                members,
-                budgets,
-                replicas,
-                remains,
-                volumes,
-                certificates,
-                refusedUsers,
-                backups,
-                status);
+        return with(copy -> copy.objects = changed);
     }
 
     /** Returns this observation with this revision for new instances. */
     public Observed withTarget(Optional<Revision> changed) {
-        return new Observed(
-                objects,
-                changed,
-                members,
-                budgets,
-                replicas,
-                remains,
-                volumes,
-                certificates,
-                refusedUsers,
-                backups,
-                status);
+        return with(copy -> copy.target = changed);
     }
 
     /** Returns this observation with these members. */
     public Observed withMembers(List<Member> changed) {
-        return new Observed(
-                objects,
-                target,
-                changed,
-                budgets,
-                replicas,
-                remains,
-                volumes,
-                certificates,
-                refusedUsers,
-                backups,
-                status);
+        return with(copy -> copy.members = changed);
     }
 
     /** Returns this observation with these disruption budgets. */
     public Observed withBudgets(List<Budget> changed) {
-        return new Observed(
-                objects,
-                target,
-                members,
-                changed,
-                replicas,
-                remains,
-                volumes,
-                certificates,
-                refusedUsers,
-                backups,
-                status);
+        return with(copy -> copy.budgets = changed);
     }
 
     /** Returns this observation with this number of replicas. */
     public Observed withReplicas(Replicas changed) {
-        return new Observed(
-                objects,
-                target,
-                members,
-                budgets,
-                changed,
-                remains,
-                volumes,
-                certificates,
-                refusedUsers,
-                backups,
-                status);
+        return with(copy -> copy.replicas = changed);
     }
 
     /** Returns this observation with these volumes. */
     public Observed withVolumes(List<Volume> changed) {
-        return new Observed(
-                objects,
-                target,
-                members,
-                budgets,
-                replicas,
-                remains,
-                changed,
-                certificates,
-                refusedUsers,
-                backups,
-                status);
+        return with(copy -> copy.volumes = changed);
     }
 
     /** Returns this observation with this status. */
     public Observed withStatus(EnsembleStatus changed) {
-        return new Observed(
-                objects,
-                target,
-                members,
-                budgets,
-                replicas,
-                remains,
-                volumes,
-                certificates,
-                refusedUsers,
-                backups,
-                changed);
+        return with(copy -> copy.status = changed);
     }
 
     /** Returns this observation with these backups. */
     public Observed withBackups(Backups changed) {
+        return with(copy -> copy.backups = changed);
+    }
+
+    private Observed with(Consumer<Copy> change) {
+        Copy copy = new Copy();
+        change.accept(copy);
         return new Observed(
-                objects,
-                target,
-                members,
-                budgets,
-                replicas,
-                remains,
-                volumes,
-                certificates,
-                refusedUsers,
-                changed,
-                status);
+                copy.objects,
+                copy.target,
+                copy.members,
+                copy.budgets,
+                copy.replicas,
+                copy.remains,
+                copy.volumes,
+                copy.certificates,
+                copy.refusedUsers,
+                copy.backups,
+                copy.status);
+    }
+
+    /** The components, while some of them are replaced. */
+    private final class Copy {
+        private List<ObjectState> objects = Observed.this.objects;
+        private Optional<Revision> target = Observed.this.target;
+        private List<Member> members = Observed.this.members;
+        private List<Budget> budgets = Observed.this.budgets;
+        private Replicas replicas = Observed.this.replicas;
+        private boolean remains = Observed.this.remains;
+        private List<Volume> volumes = Observed.this.volumes;
+        private List<CertificateInUse> certificates = Observed.this.certificates;
+        private String refusedUsers = Observed.this.refusedUsers;
+        private Backups backups = Observed.this.backups;
+        private EnsembleStatus status = Observed.this.status;
     }
 
     /** The member that leads, if exactly one reports that it does. */

@@ -15,15 +15,16 @@ import dev.ensembled.reconciler.observed.Volume;
 import dev.ensembled.reconciler.plan.RestartReason;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Memory;
+import dev.ensembled.reconciler.spec.model.FailedSanityTest;
 import dev.ensembled.reconciler.spec.model.RestoreSpec;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * One action of the daemon. A platform takes most of them ({@link OfPlatform}); those that only record something in the status are taken
- * by its report. Rules are those of docs/invariants.md.
+ * One action of the daemon, dispatched by a {@link Visitor}. Rules are those of docs/invariants.md.
  */
 public sealed interface Step {
 
@@ -52,44 +53,55 @@ public sealed interface Step {
         return status;
     }
 
-    /** This step if a platform takes it. */
-    default Optional<OfPlatform> ofPlatform() {
+    /** What to remember if a server failed the step; empty for a step that tests no server. */
+    default Optional<FailedSanityTest> failure(EnsembleStatus before, boolean ofWriter, boolean refused, Instant now) {
         return Optional.empty();
     }
 
-    /** This step if it is a sanity test. */
-    default Optional<RunSanityTest> sanityTest() {
-        return Optional.empty();
+    /** Calls the method of the visitor for whoever takes this step. */
+    <T> T accept(Visitor<T> visitor);
+
+    /** Who takes a step. A new step does not compile until it is of one of these types, or every visitor handles it. */
+    interface Visitor<T> {
+        T visit(OfPlatform step);
+
+        T visit(OfStatus step);
+
+        T visit(RunSanityTest step);
+
+        T visit(BackUp step);
+
+        T visit(FillVolumes step);
     }
 
-    /** This step if it makes a backup. */
-    default Optional<BackUp> backUp() {
-        return Optional.empty();
-    }
+    /** A step that changes nothing but the status. */
+    sealed interface OfStatus extends Step {
+        @Override
+        EnsembleStatus recordIn(EnsembleStatus status, Observed observed);
 
-    /** This step if it restores a backup. */
-    default Optional<FillVolumes> fillVolumes() {
-        return Optional.empty();
+        @Override
+        default <T> T accept(Visitor<T> visitor) {
+            return visitor.visit(this);
+        }
     }
 
     /** A step that a platform takes. */
     sealed interface OfPlatform extends Step {
-
         /** Calls the method of the visitor for this kind of step. */
-        <T, X extends Exception> T accept(Visitor<T, X> visitor) throws X;
+        <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X;
 
         @Override
-        default Optional<OfPlatform> ofPlatform() {
-            return Optional.of(this);
+        default <T> T accept(Visitor<T> visitor) {
+            return visitor.visit(this);
         }
     }
 
     /**
-     * What is done for each step of a platform. A new one does not compile until every visitor handles it.
+     * What a platform does for each of its steps. A new one does not compile until every platform handles it.
      *
      * @param <X> what the methods may throw; {@link RuntimeException} if they throw nothing else
      */
-    interface Visitor<T, X extends Exception> {
+    interface PlatformVisitor<T, X extends Exception> {
         T visit(Apply step) throws X;
 
         T visit(PermitStart step) throws X;
@@ -133,7 +145,7 @@ public sealed interface Step {
         }
 
         @Override
-        public <T, X extends Exception> T accept(Visitor<T, X> visitor) throws X {
+        public <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X {
             return visitor.visit(this);
         }
 
@@ -170,7 +182,7 @@ public sealed interface Step {
      * Record that the ensemble is about to be bootstrapped, before anything of it exists: only with this record may a
      * server begin with an empty database (rule 10). Changes nothing but the status.
      */
-    record Bootstrap(int voters, int observers) implements Step {
+    record Bootstrap(int voters, int observers) implements OfStatus {
         @Override
         public StepKind kind() {
             return StepKind.Bootstrapping;
@@ -195,7 +207,7 @@ public sealed interface Step {
      */
     record PermitStart(int member, Instance instance, StartPermit permit, Membership membership) implements OfMember {
         @Override
-        public <T, X extends Exception> T accept(Visitor<T, X> visitor) throws X {
+        public <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X {
             return visitor.visit(this);
         }
 
@@ -224,7 +236,7 @@ public sealed interface Step {
     record Reconfigure(MembershipChange change, int member, Membership from, Membership to, HostPort leader)
             implements OfPlatform {
         @Override
-        public <T, X extends Exception> T accept(Visitor<T, X> visitor) throws X {
+        public <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X {
             return visitor.visit(this);
         }
 
@@ -256,7 +268,7 @@ public sealed interface Step {
         }
 
         @Override
-        public <T, X extends Exception> T accept(Visitor<T, X> visitor) throws X {
+        public <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X {
             return visitor.visit(this);
         }
 
@@ -280,7 +292,7 @@ public sealed interface Step {
     /** Expand a volume. Stops no server. */
     record Expand(Volume volume, long bytes) implements OfPlatform {
         @Override
-        public <T, X extends Exception> T accept(Visitor<T, X> visitor) throws X {
+        public <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X {
             return visitor.visit(this);
         }
 
@@ -308,7 +320,7 @@ public sealed interface Step {
      */
     record RecreateStatefulSet(int replicas, ObjectVersion observed) implements OfPlatform {
         @Override
-        public <T, X extends Exception> T accept(Visitor<T, X> visitor) throws X {
+        public <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X {
             return visitor.visit(this);
         }
 
@@ -326,7 +338,7 @@ public sealed interface Step {
     /** Make a server write a snapshot of its data, before an upgrade. */
     record Snapshot(int member, HostPort server, String version) implements OfMember {
         @Override
-        public <T, X extends Exception> T accept(Visitor<T, X> visitor) throws X {
+        public <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X {
             return visitor.visit(this);
         }
 
@@ -353,7 +365,7 @@ public sealed interface Step {
         }
 
         @Override
-        public <T, X extends Exception> T accept(Visitor<T, X> visitor) throws X {
+        public <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X {
             return visitor.visit(this);
         }
 
@@ -375,7 +387,7 @@ public sealed interface Step {
         }
 
         @Override
-        public <T, X extends Exception> T accept(Visitor<T, X> visitor) throws X {
+        public <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X {
             return visitor.visit(this);
         }
 
@@ -402,7 +414,7 @@ public sealed interface Step {
         }
 
         @Override
-        public <T, X extends Exception> T accept(Visitor<T, X> visitor) throws X {
+        public <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X {
             return visitor.visit(this);
         }
 
@@ -424,8 +436,15 @@ public sealed interface Step {
      */
     record RunSanityTest(int writer, int reader, String fingerprint) implements Step {
         @Override
-        public Optional<RunSanityTest> sanityTest() {
-            return Optional.of(this);
+        public <T> T accept(Visitor<T> visitor) {
+            return visitor.visit(this);
+        }
+
+        @Override
+        public Optional<FailedSanityTest> failure(
+                EnsembleStatus before, boolean ofWriter, boolean refused, Instant now) {
+            return Optional.of(
+                    FailingSanityTest.recordFailure(before, fingerprint, ofWriter ? writer : reader, refused, now));
         }
 
         @Override
@@ -452,8 +471,8 @@ public sealed interface Step {
      */
     record BackUp(Optional<String> upgrade, Optional<String> request) implements Step {
         @Override
-        public Optional<BackUp> backUp() {
-            return Optional.of(this);
+        public <T> T accept(Visitor<T> visitor) {
+            return visitor.visit(this);
         }
 
         @Override
@@ -475,7 +494,7 @@ public sealed interface Step {
      *
      * @param request of a person; empty if the spec asks for it
      */
-    record BeginRestore(RestoreSpec from, Optional<String> request) implements Step {
+    record BeginRestore(RestoreSpec from, Optional<String> request) implements OfStatus {
         @Override
         public StepKind kind() {
             return StepKind.BeginningRestore;
@@ -506,8 +525,8 @@ public sealed interface Step {
         }
 
         @Override
-        public Optional<FillVolumes> fillVolumes() {
-            return Optional.of(this);
+        public <T> T accept(Visitor<T> visitor) {
+            return visitor.visit(this);
         }
 
         @Override
@@ -529,7 +548,7 @@ public sealed interface Step {
     }
 
     /** Record that the volumes are filled, so that the servers may start with that data. Changes nothing but the status. */
-    record EndRestore() implements Step {
+    record EndRestore() implements OfStatus {
         @Override
         public StepKind kind() {
             return StepKind.EndingRestore;

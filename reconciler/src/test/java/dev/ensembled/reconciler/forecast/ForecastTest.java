@@ -13,6 +13,7 @@ import dev.ensembled.reconciler.observed.Volume.Origin;
 import dev.ensembled.reconciler.plan.RestartReason;
 import dev.ensembled.reconciler.rollout.Gate;
 import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.StepKind;
 import dev.ensembled.reconciler.spec.model.BackupStatus;
 import dev.ensembled.reconciler.spec.model.Requests;
 import dev.ensembled.reconciler.spec.model.RolloutSpec.Approval;
@@ -49,7 +50,7 @@ class ForecastTest {
     /** The steps without sanity tests. */
     private static List<ForecastStep> steps(Forecast forecast) {
         return forecast.steps().stream()
-                .filter(step -> step.step().sanityTest().isEmpty())
+                .filter(step -> step.step().kind() != StepKind.RunningSanityTest)
                 .toList();
     }
 

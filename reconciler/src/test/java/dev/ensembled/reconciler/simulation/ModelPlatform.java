@@ -80,7 +80,7 @@ final class ModelPlatform implements Platform, SanityTest {
     }
 
     private Outcome take(Desired desired, Step.OfPlatform next) {
-        return next.accept(new Step.Visitor<Outcome, RuntimeException>() {
+        return next.accept(new Step.PlatformVisitor<Outcome, RuntimeException>() {
             @Override
             public Outcome visit(Step.Apply step) {
                 cluster.api.apply(

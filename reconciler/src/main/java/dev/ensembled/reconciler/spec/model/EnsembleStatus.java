@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * The status of a {@link ZooKeeperEnsemble}, in the form that kstatus, {@code kubectl wait}, Argo CD and Flux read.
@@ -224,111 +225,70 @@ public record EnsembleStatus(
         public static final Memory NOTHING = new Memory(null, null, null, null, null, null, null, null, null);
 
         public Memory bootstrapping(int voters, int observers) {
-            return new Memory(
-                    voters,
-                    observers,
-                    handledRequest,
-                    snapshotFor,
-                    sanityTestedRevision,
-                    failedSanityTest,
-                    version,
-                    restoring,
-                    handledRestore);
+            return with(copy -> {
+                copy.bootstrapVoters = voters;
+                copy.bootstrapObservers = observers;
+            });
         }
 
         public Memory handled(String request) {
-            return new Memory(
-                    bootstrapVoters,
-                    bootstrapObservers,
-                    request,
-                    snapshotFor,
-                    sanityTestedRevision,
-                    failedSanityTest,
-                    version,
-                    restoring,
-                    handledRestore);
+            return with(copy -> copy.handledRequest = request);
         }
 
         public Memory snapshotTakenFor(String upgradedTo) {
-            return new Memory(
-                    bootstrapVoters,
-                    bootstrapObservers,
-                    handledRequest,
-                    upgradedTo,
-                    sanityTestedRevision,
-                    failedSanityTest,
-                    version,
-                    restoring,
-                    handledRestore);
+            return with(copy -> copy.snapshotFor = upgradedTo);
         }
 
         public Memory sanityTestedAt(String revision) {
-            return new Memory(
-                    bootstrapVoters,
-                    bootstrapObservers,
-                    handledRequest,
-                    snapshotFor,
-                    revision,
-                    failedSanityTest,
-                    version,
-                    restoring,
-                    handledRestore);
+            return with(copy -> copy.sanityTestedRevision = revision);
         }
 
         /** Records that the sanity test failed, or, with null, that it passes again. */
         public Memory failing(FailedSanityTest failed) {
-            return new Memory(
-                    bootstrapVoters,
-                    bootstrapObservers,
-                    handledRequest,
-                    snapshotFor,
-                    sanityTestedRevision,
-                    failed,
-                    version,
-                    restoring,
-                    handledRestore);
+            return with(copy -> copy.failedSanityTest = failed);
         }
 
         /** Records the version that every server runs. */
         public Memory running(String everywhere) {
-            return new Memory(
-                    bootstrapVoters,
-                    bootstrapObservers,
-                    handledRequest,
-                    snapshotFor,
-                    sanityTestedRevision,
-                    failedSanityTest,
-                    everywhere,
-                    restoring,
-                    handledRestore);
+            return with(copy -> copy.version = everywhere);
         }
 
         /** Records that a person's request for a restore is being handled. */
         public Memory handledRestore(String request) {
-            return new Memory(
-                    bootstrapVoters,
-                    bootstrapObservers,
-                    handledRequest,
-                    snapshotFor,
-                    sanityTestedRevision,
-                    failedSanityTest,
-                    version,
-                    restoring,
-                    request);
+            return with(copy -> copy.handledRestore = request);
         }
 
         /** Records that a backup is being restored, or, with null, that this has ended. */
         public Memory restoring(RestoreSpec from) {
+            return with(copy -> copy.restoring = from);
+        }
+
+        private Memory with(Consumer<Copy> change) {
+            Copy copy = new Copy();
+            change.accept(copy);
             return new Memory(
-                    bootstrapVoters,
-                    bootstrapObservers,
-                    handledRequest,
-                    snapshotFor,
-                    sanityTestedRevision,
-                    failedSanityTest,
-                    version,
-                    from,
-                    handledRestore);
+                    copy.bootstrapVoters,
+                    copy.bootstrapObservers,
+                    copy.handledRequest,
+                    copy.snapshotFor,
+                    copy.sanityTestedRevision,
+                    copy.failedSanityTest,
+                    copy.version,
+                    copy.restoring,
+                    copy.handledRestore);
+        }
+
+        /** The components, while some of them are replaced. */
+        private final class Copy {
+            private Integer bootstrapVoters = Memory.this.bootstrapVoters;
+            private Integer bootstrapObservers = Memory.this.bootstrapObservers;
+            private String handledRequest = Memory.this.handledRequest;
+            private String snapshotFor = Memory.this.snapshotFor;
+            private String sanityTestedRevision = Memory.this.sanityTestedRevision;
+            private FailedSanityTest failedSanityTest = Memory.this.failedSanityTest;
+            private String version = Memory.this.version;
+            private RestoreSpec restoring = Memory.this.restoring;
+            private String handledRestore = Memory.this.handledRestore;
         }
     }
 

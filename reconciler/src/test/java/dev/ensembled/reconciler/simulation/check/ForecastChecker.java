@@ -8,6 +8,7 @@ import dev.ensembled.reconciler.forecast.Forecast;
 import dev.ensembled.reconciler.forecast.ForecastStep;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.StepKind;
 import dev.ensembled.reconciler.simulation.history.History;
 import dev.ensembled.reconciler.simulation.model.ModelCluster;
 import dev.ensembled.reconciler.simulation.model.ModelStore;
@@ -79,6 +80,6 @@ public final class ForecastChecker {
     private boolean isCompared(Step step) {
         boolean permitsFormerMember =
                 step instanceof Step.PermitStart permit && permit.member() <= history.voters() + history.observers();
-        return step.sanityTest().isEmpty() && !permitsFormerMember;
+        return step.kind() != StepKind.RunningSanityTest && !permitsFormerMember;
     }
 }
