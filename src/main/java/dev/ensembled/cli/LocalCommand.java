@@ -24,9 +24,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "local",
         mixinStandardHelpOptions = true,
+        header = "Run ensembles as processes on this machine.",
         description = {
-            "Run ensembles as processes on this machine, from a Git repository created from the sample, or from your own one if",
-            "ENSEMBLED_GIT_URI is its URL.",
+            "Follows a Git repository that it creates from the sample, or your own if ENSEMBLED_GIT_URI is set.",
             "Ctrl-C stops all processes; the data is kept for the next start."
         },
         footerHeading = "%nExamples:%n",

@@ -28,6 +28,18 @@ class CommandLineTest {
         assertThat(run.out()).containsPattern("Examples?:\n[^$]*ensembled " + command);
     }
 
+    /** The list of commands shows only the first line of each. */
+    @ParameterizedTest
+    @MethodSource("commands")
+    void eachCommandIsListedWithAWholeSentence(String command) {
+        String help = CommandRun.of("--help").out().replaceAll("\n {3,}", " ");
+
+        assertThat(help.lines().filter(line -> line.startsWith("  " + command + " ")))
+                .singleElement()
+                .asString()
+                .endsWith(".");
+    }
+
     @Test
     void unknownCommandsAndOptionsSuggest() {
         assertThat(CommandRun.of("statsu").code()).isEqualTo(2);
