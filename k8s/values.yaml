@@ -17,7 +17,7 @@ secrets: {}
 # With two, one leads, and the other takes over.
 replicas: 1
 
-# Metrics for Prometheus (docs/metrics.md), with monitors, alerts and a dashboard if the cluster has the Prometheus Operator.
+# Metrics for Prometheus (docs/monitoring.md), with monitors, alerts and a dashboard if the cluster has the Prometheus Operator.
 metrics: false
 
 # Receives webhooks of the forge at the Service ensembled-webhooks (docs/webhooks.md).
@@ -39,7 +39,7 @@ components: []
 # volumes, to which it may write: {/backups: {persistentVolumeClaim: {claimName: backups}}}.
 mounts: {}
 
-# Further settings of the daemon, such as ENSEMBLED_GIT_PATH: production; base/configuration.env lists them.
+# Further settings of the daemon, such as ENSEMBLED_GIT_PATH: production; docs/settings.md lists them.
 settings: {}
 
 # Fields of the daemon's pod: imagePullSecrets, nodeSelector, tolerations, affinity, priorityClassName; and securityContext, which takes the

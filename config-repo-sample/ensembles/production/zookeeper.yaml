@@ -15,7 +15,7 @@ spec:
     syncLimit: 5
     maxClientCnxns: 60
 
-  # Small, so that it fits on a laptop. A server keeps all its data in the heap: 1Gi or more is usual in production.
+  # Small, so that it fits on a laptop. For real production use, start from production.yaml.example instead of this file.
   jvm:
     heap: 256Mi
 

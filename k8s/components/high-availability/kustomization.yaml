@@ -1,4 +1,4 @@
-# Two replicas, of which one leads, by a Lease (docs/kubernetes.md, "Two replicas"). The other serves the page, the probes and
+# Two replicas, of which one leads, by a Lease (docs/install.md, "High availability"). The other serves the page, the probes and
 # plans, and leads as soon as the leader releases the Lease, or has not renewed it for 15 seconds.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component

@@ -1,4 +1,4 @@
-# Metrics for Prometheus (docs/metrics.md), alerts (docs/runbooks) and a dashboard for Grafana. Needs the definitions of the
+# Metrics for Prometheus (docs/monitoring.md), alerts (docs/runbooks) and a dashboard for Grafana. Needs the definitions of the
 # Prometheus Operator (ServiceMonitor, PodMonitor and PrometheusRule). Label the namespace of Prometheus, whose pods may then
 # connect to the daemon:
 #
@@ -9,7 +9,7 @@
 # overlay.
 #
 # Port 8080 also serves the page and the API. The daemon answers other machines there with nothing but the metrics and the
-# outcome of its probes, unless ENSEMBLED_WEB_NETWORK is true (docs/kubernetes.md, "The page and health").
+# outcome of its probes, unless ENSEMBLED_WEB_NETWORK is true (docs/security.md, "Expose the web UI and API").
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

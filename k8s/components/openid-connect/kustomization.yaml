@@ -1,4 +1,4 @@
-# The login at the page with the OpenID provider that the API server trusts; see docs/page.md. Your overlay sets its address, the
+# The login at the page with the OpenID provider that the API server trusts; see docs/web-ui.md. Your overlay sets its address, the
 # client, and what the API server reads besides openid: give it a configMapGenerator named ensembled with `behavior: merge` and
 #
 #   ENSEMBLED_OIDC_ISSUER=https://login.example.com

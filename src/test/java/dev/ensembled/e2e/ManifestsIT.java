@@ -182,7 +182,7 @@ class ManifestsIT {
         assertThat(built).contains("- main-super");
     }
 
-    /** The overlay of docs/kubernetes.md, over each of ours by the URL of a repository. */
+    /** The overlay of docs/install.md, over each of ours by the URL of a repository. */
     @ParameterizedTest
     @ValueSource(strings = {"namespaces", "cluster"})
     void anOverlayOverAUrlIsRendered(String overlay) throws IOException {
@@ -190,7 +190,7 @@ class ManifestsIT {
         Command.of("cp", "-r", K8S.toString(), directory.resolve("git/clone").toString())
                 .run();
         repository.push("Release");
-        String documented = Files.readString(TestCluster.root().resolve("docs/kubernetes.md"))
+        String documented = Files.readString(TestCluster.root().resolve("docs/install.md"))
                 .replaceFirst("(?s).*```yaml\n(resources: \\['https.*?)```.*", "$1")
                 .replaceFirst("https://\\S+?\\.git//", "file://" + directory.toRealPath() + "/git/config.git//")
                 .replace("ref=TAG", "ref=main")

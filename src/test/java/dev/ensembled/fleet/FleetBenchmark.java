@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * What one daemon needs for a fleet of ensembles of three servers each, and how long a push takes. See docs/testing.md for the command.
+ * What one daemon needs for a fleet of ensembles of three servers each, and how long a push takes. See docs/performance.md for the command.
  *
  * <p>The API server, its controllers and the scheduler are real. Nodes, volumes and servers are played by this process.
  */

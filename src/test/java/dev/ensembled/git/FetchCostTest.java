@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * What a push of one file costs in a repository with 10,000 files and 2,000 commits: prints the median of bytes, time and
- * memory for docs/git.md. A measurement, which runs only on request (docs/testing.md).
+ * memory for docs/performance.md. A measurement, which runs only on request.
  */
 @EnabledIfSystemProperty(named = "fetch.cost", matches = "true")
 class FetchCostTest {

@@ -1,0 +1,287 @@
+package dev.ensembled;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import dev.ensembled.cli.CommandRun;
+import dev.ensembled.reconciler.Golden;
+import dev.ensembled.settings.Settings;
+import io.smallrye.config.WithDefault;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Method;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a reader copies from the manual works, its reference pages are complete, and links into it arrive. */
+class ManualTest {
+    private static final Path ROOT = Golden.projectRoot();
+    private static final YAMLMapper YAML = new YAMLMapper();
+    private static final String VALUES = "# values.yaml";
+    private static final String PRODUCTION = "config-repo-sample/production.yaml.example";
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void aDefaultInstallationAcceptsEverySpecWithoutAWarning() throws IOException {
+        String namespace = yaml("k8s/values.yaml").at("/namespaces/0").asText();
+        List<String> specs = yamlBlocks()
+                .filter(block -> block.matches("(?s)(spec:|metadata:|apiVersion: ensembled.dev).*"))
+                .toList();
+
+        assertThat(specs).contains(read(ROOT.resolve(PRODUCTION)));
+        for (String spec : specs) {
+            Path file = Files.writeString(directory.resolve("spec.yaml"), completed(spec));
+
+            CommandRun run = CommandRun.of("validate", "--namespaces", namespace, "--namespace", namespace, file);
+
+            assertThat(run.code()).as(spec + run.out() + run.err()).isZero();
+            assertThat(run.err()).as(spec).doesNotContain("note:");
+        }
+    }
+
+    /** Adds what is required to a part of a spec. This is done as text, so that the reader sees the YAML as it is printed. */
+    private static String completed(String part) {
+        if (part.startsWith("apiVersion:")) {
+            return part;
+        }
+        String required = (part.contains("\n  version:") ? "" : "  version: 3.9.5\n")
+                + (part.contains("\n  voters:") ? "" : "  voters: 3\n");
+        return "apiVersion: ensembled.dev/v1beta1\nkind: ZooKeeperEnsemble\n"
+                + (part.startsWith("metadata:") ? "" : "metadata: {name: kafka-zk}\n")
+                + part.replaceFirst("(?m)^spec:\n", "spec:\n" + required);
+    }
+
+    @Test
+    void noPartOfASpecEscapesValidation() throws IOException {
+        List<String> fields = names(specSchema().path("properties"));
+
+        assertThat(yamlBlocks().map(block -> block.strip().split(":", 2)[0]))
+                .as("the first keys of YAML blocks; begin a part of a spec with \"spec:\"")
+                .doesNotContainAnyElementsOf(fields);
+    }
+
+    @Test
+    void helmValuesInExamplesExist() throws IOException {
+        List<String> known = names(yaml("k8s/values.yaml"));
+        List<String> examples =
+                yamlBlocks().filter(block -> block.startsWith(VALUES)).toList();
+
+        assertThat(examples).isNotEmpty();
+        for (String example : examples) {
+            JsonNode values = YAML.readTree(example);
+            assertThat(names(values)).as(example).isSubsetOf(known);
+            values.path("components").forEach(component -> assertThat(
+                            ROOT.resolve("k8s/components").resolve(component.asText()))
+                    .isDirectory());
+        }
+    }
+
+    @Test
+    void settingsPageHasEveryVariableWithItsDefault() {
+        assertThat(rows("docs/settings.md", "ENSEMBLED_\\w+")).isEqualTo(variables(Settings.class, "ENSEMBLED"));
+    }
+
+    @Test
+    void settingsPageHasEveryHelmValueWithItsDefaultAndEveryComponent() throws IOException {
+        Map<String, String> expected = new TreeMap<>();
+        addValues("", yaml("k8s/values.yaml"), expected);
+        Map<String, String> documented = rows("docs/settings.md", "[a-z][\\w.-]*");
+
+        assertThat(documented).containsAllEntriesOf(expected);
+        try (Stream<Path> components = Files.list(ROOT.resolve("k8s/components"))) {
+            assertThat(components.map(path -> path.getFileName().toString())).isSubsetOf(documented.keySet());
+        }
+    }
+
+    private static void addValues(String prefix, JsonNode values, Map<String, String> defaults) {
+        values.properties().forEach(value -> {
+            JsonNode node = value.getValue();
+            if (node.isObject() && !node.isEmpty()) {
+                addValues(prefix + value.getKey() + ".", node, defaults);
+            } else {
+                defaults.put(
+                        prefix + value.getKey(),
+                        node.isEmpty() ? node.asText() : node.toString().replace("\"", ""));
+            }
+        });
+    }
+
+    @Test
+    void everyVariableThatTheManualNamesExists() {
+        Set<String> variables = variables(Settings.class, "ENSEMBLED").keySet();
+
+        assertThat(pages().flatMap(page -> found("ENSEMBLED_(?!E2E_|TEST_)[A-Z_]*[A-Z]\\b", read(page)))
+                        .map(MatchResult::group))
+                .isSubsetOf(variables);
+    }
+
+    @Test
+    void specPageHasEveryField() throws IOException {
+        List<String> fields = new ArrayList<>();
+        specSchema().path("properties").properties().forEach(field -> {
+            // Kubernetes documents the first, and docs/adoption.md the second.
+            boolean elsewhere = Set.of("podTemplate", "adopt").contains(field.getKey());
+            List<String> parts = elsewhere ? List.of() : names(field.getValue().path("properties"));
+            parts.forEach(part -> fields.add(field.getKey() + "." + part));
+            if (parts.isEmpty()) {
+                fields.add(field.getKey());
+            }
+        });
+
+        assertThat(rows("docs/spec.md", "[\\w.]+").keySet()).containsAll(fields);
+    }
+
+    @Test
+    void linksOfTheManualArrive() {
+        assertThat(pages().flatMap(page -> found("(?:\\]\\(|src(?:set)?=\")(?!https?:)([^)\"]+)", prose(page))
+                        .map(link -> link.group(1))
+                        .filter(link -> !arrives(page.getParent(), link.startsWith("#") ? page + link : link))
+                        .map(link -> ROOT.relativize(page) + ": " + link)))
+                .isEmpty();
+    }
+
+    /** A reference is a path, with an anchor or with the quoted title of a section. */
+    @Test
+    void referencesInMessagesAlertsAndCommentsArrive() {
+        String reference = "\\b(docs/[\\w/-]+\\.md)(?:(#[\\w-]+)|, \"([A-Z][^\"]+)\"|, ([A-Z]\\w+)\\))?";
+        Stream<Path> files = files("reconciler/src/main", "src/main", "k8s", "config-repo-sample", ".ci", ".github");
+
+        assertThat(files.flatMap(file -> found(reference, read(file))
+                        .filter(match -> !arrives(ROOT, link(match)))
+                        .map(match -> ROOT.relativize(file) + ": " + match.group())))
+                .isEmpty();
+    }
+
+    private static String link(MatchResult reference) {
+        String title = reference.group(3) != null ? reference.group(3) : reference.group(4);
+        return title == null ? reference.group() : reference.group(1) + "#" + anchor(title);
+    }
+
+    /** Daemons that are installed print these, whatever today's code does. Gates have their own test. */
+    @Test
+    void linksOfReleasedVersionsStillArrive() {
+        assertThat(List.of(
+                        "adoption.md",
+                        "backups.md#destinations",
+                        "backups.md#on-kubernetes",
+                        "git.md",
+                        "kubernetes.md#rights",
+                        "pull-requests.md",
+                        "spec.md",
+                        "tls.md",
+                        "traces.md",
+                        "users.md"))
+                .allMatch(link -> arrives(ROOT.resolve("docs"), link));
+    }
+
+    private static boolean arrives(Path from, String link) {
+        String[] parts = link.split("#", 2);
+        Path target = from.resolve(parts[0]);
+        return Files.exists(target)
+                && (parts.length == 1
+                        || found("(?m)^#+ (.+)$", prose(target))
+                                .anyMatch(heading -> anchor(heading.group(1)).equals(parts[1])));
+    }
+
+    /** As GitHub derives it from a heading. */
+    private static String anchor(String heading) {
+        return heading.toLowerCase(Locale.ROOT).replaceAll("[^\\w -]", "").replace(' ', '-');
+    }
+
+    /** The environment variables of a group of settings, with their defaults. */
+    private static Map<String, String> variables(Class<?> group, String prefix) {
+        Map<String, String> variables = new TreeMap<>();
+        for (Method setting : group.getMethods()) {
+            String name =
+                    prefix + "_" + setting.getName().replaceAll("[A-Z]", "_$0").toUpperCase(Locale.ROOT);
+            Class<?> type = setting.getReturnType();
+            if (type.isInterface() && Settings.class.equals(type.getEnclosingClass())) {
+                variables.putAll(variables(type, name));
+            } else {
+                variables.put(
+                        name,
+                        Optional.ofNullable(setting.getAnnotation(WithDefault.class))
+                                .map(WithDefault::value)
+                                .orElse(""));
+            }
+        }
+        return variables;
+    }
+
+    /** The names in the first column of a page's tables, each with the second column of its first row. */
+    private static Map<String, String> rows(String page, String name) {
+        Map<String, String> rows = new TreeMap<>();
+        found("(?m)^\\|([^|]*)\\|([^|]*)\\|", read(ROOT.resolve(page)))
+                .forEach(row -> found("`(" + name + ")`", row.group(1))
+                        .forEach(key -> rows.putIfAbsent(
+                                key.group(1), row.group(2).replace("`", "").strip())));
+        return rows;
+    }
+
+    private static JsonNode specSchema() throws IOException {
+        return yaml("k8s/base/crd.yaml").at("/spec/versions/0/schema/openAPIV3Schema/properties/spec");
+    }
+
+    private static JsonNode yaml(String file) throws IOException {
+        return YAML.readTree(read(ROOT.resolve(file)));
+    }
+
+    private static List<String> names(JsonNode object) {
+        return object.properties().stream().map(Map.Entry::getKey).toList();
+    }
+
+    private static Stream<String> yamlBlocks() {
+        return pages().flatMap(page -> found("(?s)```yaml\n(.*?)```", read(page)))
+                .map(block -> block.group(1));
+    }
+
+    private static String prose(Path page) {
+        return read(page).replaceAll("(?s)```.*?```", "");
+    }
+
+    private static Stream<Path> pages() {
+        return files("docs", "config-repo-sample", "README.md", "CONTRIBUTING.md", "CHANGELOG.md", "SECURITY.md")
+                .filter(file -> file.toString().endsWith(".md"));
+    }
+
+    private static Stream<Path> files(String... roots) {
+        List<Path> all = new ArrayList<>();
+        for (String root : roots) {
+            try (Stream<Path> files = Files.walk(ROOT.resolve(root))) {
+                files.filter(Files::isRegularFile).sorted().forEach(all::add);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        return all.stream();
+    }
+
+    private static Stream<MatchResult> found(String regex, String text) {
+        return Pattern.compile(regex).matcher(text).results();
+    }
+
+    /** Also reads files that are not text. */
+    private static String read(Path file) {
+        try {
+            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
