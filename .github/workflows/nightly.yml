@@ -1,4 +1,4 @@
-# What takes too long for each change: every test, long fuzzing, and the simulation with a new seed. To repeat a run: docs/testing.md.
+# What takes too long for each change: every test, long fuzzing, scenarios on kind, and the simulation with a new seed. To repeat a run: docs/testing.md.
 name: Nightly
 on:
   schedule:
@@ -28,6 +28,28 @@ jobs:
       - run: >-
           bash .ci/run -De2e.all -Dfuzz.seconds=600 -Dgrowth.commits=20000
           -Dsurefire.rerunFailingTestsCount=0 -Dfailsafe.rerunFailingTestsCount=0
+  kind:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        # The node images of the release of kind below.
+        kubernetes: [1.32.8, 1.33.4, 1.34.0]
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - name: Install kind
+        run: |
+          GOBIN=$RUNNER_TEMP/bin go install sigs.k8s.io/kind@v0.30.0
+          echo "$RUNNER_TEMP/bin" >>"$GITHUB_PATH"
+      - run: bash .ci/kind ${{ matrix.kubernetes }}
+      - if: failure()
+        run: tail -n 400 target/e2e/failed-*.log
   simulation:
     runs-on: ubuntu-latest
     timeout-minutes: 120

@@ -14,7 +14,6 @@ jobs:
       packages: write # the image and the chart
       id-token: write # signatures without a key
     env:
-      REGISTRY: ghcr.io/${{ github.repository_owner }}
       GH_TOKEN: ${{ github.token }}
     steps:
       - uses: actions/checkout@v4
@@ -26,6 +25,9 @@ jobs:
       - uses: docker/setup-qemu-action@v3
       - uses: docker/setup-buildx-action@v3
       - uses: sigstore/cosign-installer@v3
+      # An owner's name may have capitals, which the name of an image must not.
+      - name: Name the registry
+        run: echo "REGISTRY=ghcr.io/${GITHUB_REPOSITORY_OWNER,,}" >>"$GITHUB_ENV"
       - name: Log in to the registry
         run: |
           for program in docker "helm registry"; do
