@@ -6,7 +6,7 @@ branch: ""
 # The Secret with the credentials of the repository, if it needs any (docs/git.md). It may be created later.
 credentials: ensembled-git
 
-# The namespaces of the ensembles: the daemon has no rights elsewhere. Those that do not exist are created, and are never deleted. A file
+# The namespaces of the ensembles: the daemon has no RBAC permissions elsewhere. Those that do not exist are created, and are never deleted. A file
 # without a namespace belongs to the first one.
 namespaces: [zookeeper]
 # Namespaces with other workloads, which must exist: the Secrets that the daemon may read there (docs/kubernetes.md, "Rights"), such as
@@ -14,17 +14,17 @@ namespaces: [zookeeper]
 # In all others, it may read each Secret whose name it knows, and an ensemble of any name works at once.
 secrets: {}
 
-# With two, one leads, and the other takes over.
+# With two, one is active, and the other is a standby.
 replicas: 1
 
 # Metrics for Prometheus (docs/monitoring.md), with monitors, alerts and a dashboard if the cluster has the Prometheus Operator.
 metrics: false
 
-# Receives webhooks of the forge at the Service ensembled-webhooks (docs/webhooks.md).
+# Receives the Git provider's webhooks at the Service ensembled-webhooks (docs/webhooks.md).
 webhooks: false
 
 # Destinations of backups (docs/backups.md), such as [{name: default, bucket: zookeeper-backups, region: eu-central-1}]. With any, the daemon
-# also gets the rights that backups need.
+# also gets the RBAC permissions that backups need.
 backups: []
 
 image:
@@ -49,6 +49,6 @@ pod: {}
 # Requests and limits of the daemon, in addition to the present ones, such as {limits: {memory: 768Mi}} for more than 500 ensembles.
 resources: {}
 
-# Whether this release installs and upgrades the definition of ZooKeeperEnsemble, and ClusterRoles. With several releases in a cluster, only
+# Whether this release installs and upgrades the CRD and the ClusterRoles. With several releases in a cluster, only
 # one should.
 definition: true
