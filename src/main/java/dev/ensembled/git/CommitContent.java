@@ -1,7 +1,6 @@
 package dev.ensembled.git;
 
 import dev.ensembled.git.tree.CommitFiles;
-import dev.ensembled.reconciler.accept.Commit;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.read.ParsedCommit;
 import dev.ensembled.reconciler.spec.read.ParsedCommit.Found;
@@ -55,15 +54,6 @@ record CommitContent(
                 List.copyOf(notes),
                 files,
                 List.of());
-    }
-
-    /** The commit in the form that the decision about its changes needs. */
-    Commit toAccept(SourceScope scope) {
-        return new Commit(
-                commit.id(),
-                scope.origin(),
-                unread,
-                scope.definitions().around(scope.origin().name(), scope.namespaces()));
     }
 
     /** The same commit, with the violations of a new comparison with the store, which replace the previous ones. */

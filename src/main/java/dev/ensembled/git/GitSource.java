@@ -244,7 +244,8 @@ public final class GitSource implements AutoCloseable {
         scope.definitions().publish(scope.origin(), commit.parsed());
         LeftoverSearch search =
                 new LeftoverSearch(settings, repository, commit.commit().id(), this::heartbeat);
-        StoreUpdate update = StoreUpdate.to(commit, store, state.ensembles(), scope, search, this::heartbeat);
+        MovedEnsembles moved = new MovedEnsembles(repository, scope, this::heartbeat);
+        StoreUpdate update = StoreUpdate.to(commit, store, state.ensembles(), scope, moved, search, this::heartbeat);
         CommitContent compared = commit.with(update.violations());
         reading = Optional.of(compared);
         if (search.commitMissing()) {

@@ -11,6 +11,7 @@ import dev.ensembled.reconciler.accept.Change.AwaitRemoval;
 import dev.ensembled.reconciler.accept.Change.Hold;
 import dev.ensembled.reconciler.accept.Change.Orphan;
 import dev.ensembled.reconciler.accept.Change.Remove;
+import dev.ensembled.reconciler.accept.Commit;
 import dev.ensembled.reconciler.accept.Leftovers;
 import dev.ensembled.reconciler.accept.SourceState;
 import dev.ensembled.reconciler.cycle.ChangedMeanwhileException;
@@ -64,6 +65,7 @@ final class StoreUpdate {
             SourceStore store,
             List<GitState.Ensemble> before,
             SourceScope scope,
+            MovedEnsembles moved,
             Leftovers leftovers,
             Runnable heartbeat) {
         List<StoredEnsemble> all = store.list();
@@ -75,8 +77,10 @@ final class StoreUpdate {
         List<StoredEnsemble> stored = all.stream()
                 .map(one -> relabelled.contains(one.id()) ? one.asEdited() : one)
                 .toList();
-        StoreUpdate update = new StoreUpdate(
-                store.decidedOn(all), Acceptance.decide(commit.toAccept(scope), commit.parsed(), stored, leftovers));
+        Commit toAccept =
+                new Commit(commit.commit().id(), scope.origin(), commit.unread(), moved.context(commit, stored));
+        StoreUpdate update =
+                new StoreUpdate(store.decidedOn(all), Acceptance.decide(toAccept, commit.parsed(), stored, leftovers));
         all.forEach(one -> one.source()
                 .filter(source -> !scope.origin().isOfAnother(source))
                 .ifPresent(source -> update.sources.put(one.id(), source)));

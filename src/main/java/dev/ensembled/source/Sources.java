@@ -4,6 +4,7 @@ import dev.ensembled.git.GitSource;
 import dev.ensembled.git.GitState;
 import dev.ensembled.git.SharedDefinitions;
 import dev.ensembled.git.SourceScope;
+import dev.ensembled.git.SourceScope.Neighbor;
 import dev.ensembled.git.history.AcceptedCommits;
 import dev.ensembled.plan.PlannedSource;
 import dev.ensembled.reconciler.accept.Origin;
@@ -55,7 +56,7 @@ public final class Sources implements AutoCloseable {
             Origin origin = origin(source, list, installation);
             GitSource git = new GitSource(
                     source.git(),
-                    new SourceScope(origin, source.namespaces(), definitions),
+                    new SourceScope(origin, source.namespaces(), definitions, neighbors(source, list)),
                     records.apply(source.name()),
                     new CommitReader(specs(source))::read,
                     store,
@@ -70,6 +71,14 @@ public final class Sources implements AutoCloseable {
                 .collect(Collectors.toMap(
                         SourceSettings::name, other -> other.git().origin()));
         return new Origin(source.git().origin(), installation, source.name(), others);
+    }
+
+    private List<Neighbor> neighbors(SourceSettings source, List<SourceSettings> list) {
+        return list.stream()
+                .filter(other -> !other.name().equals(source.name())
+                        && other.git().url().isSameRepository(source.git().url()))
+                .map(other -> new Neighbor(other.name(), other.git().path(), specs(other)))
+                .toList();
     }
 
     /** Returns a reader of the specs of a source; each source has one, since it may be limited to namespaces. */

@@ -14,6 +14,7 @@ import dev.ensembled.git.settings.RemoteUrl;
 import dev.ensembled.git.settings.SignaturePolicy;
 import dev.ensembled.git.tree.CommitFiles;
 import dev.ensembled.local.store.LocalStore;
+import dev.ensembled.reconciler.accept.Origin;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
@@ -32,6 +33,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -48,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * When an ensemble with {@code deletionPolicy: Delete} is removed and when it is not: with real repositories, the real
@@ -427,6 +430,95 @@ class RemovalTest {
         assertThat(standing()).isEqualTo("Synced");
     }
 
+    @Test
+    void ensembleMovesToAnotherSourceOfTheRepositoryInOneCommit() {
+        TwoSources two = twoSources();
+
+        // When the former owner reads the commit before the new one does
+        String move = repo.delete(FILE).write("others/kafka.yaml", SPEC).commit("Move");
+        settle(two.teams(), move);
+
+        // Then the ensemble keeps running until the other source takes it over
+        assertThat(standing()).isEqualTo("Orphaned");
+        assertThat(kafka().orElseThrow().source().orElseThrow().message())
+                .contains("another source defines it (source others, others/kafka.yaml");
+        settle(two.others(), move);
+        assertThat(origin("kafka")).contains("//others?");
+        assertThat(standing()).isEqualTo("Synced");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"  unknown: 1\n", "\t[ no YAML\n"})
+    void ensembleThatIsMovedAndBrokenInOneCommitIsNotDeleted(String mistake) {
+        TwoSources two = twoSources();
+
+        settle(
+                two.teams(),
+                repo.delete(FILE).write("others/kafka.yaml", SPEC + mistake).commit("Move"));
+
+        assertThat(standing()).isEqualTo("Orphaned");
+    }
+
+    @Test
+    void moveAndRemovalInOneCommitWaitForTheirConfirmation() {
+        TwoSources two = twoSources();
+
+        String commit = repo.delete(FILE)
+                .write("others/kafka.yaml", SPEC)
+                .delete("teams/hbase.yaml")
+                .commit("Move one, and remove one");
+        settle(two.teams(), commit);
+        settle(two.others(), commit);
+        resync(two.teams());
+
+        assertThat(store.list())
+                .filteredOn(one -> one.source().orElseThrow().state().equals("RemovalPending"))
+                .extracting(one -> one.id().name())
+                .containsExactlyInAnyOrder("kafka", "hbase");
+    }
+
+    @Test
+    void namesakeInTheDirectoryOfAnotherSourceDelaysNoRemoval() {
+        repo.write("others/kafka.yaml", SPEC.replace("namespace: prod", "namespace: staging"));
+        TwoSources two = twoSources();
+
+        settle(two.teams(), repo.delete(FILE).commit("Remove"));
+
+        assertThat(kafka()).isEmpty();
+    }
+
+    private record TwoSources(GitSource teams, GitSource others) {}
+
+    /** Two sources that follow a directory of the repository each, and have read its first commit. */
+    private TwoSources twoSources() {
+        SharedDefinitions shared = new SharedDefinitions();
+        TwoSources two = new TwoSources(beside("teams", "others", shared), beside("others", "teams", shared));
+        String first = repo.write("teams/hbase.yaml", ensemble("hbase"))
+                .write("teams/druid.yaml", ensemble("druid"))
+                .write("others/pinot.yaml", ensemble("pinot"))
+                .commit("First");
+        settle(two.others(), first);
+        settle(two.teams(), first);
+        return two;
+    }
+
+    /** Each source has the name of its directory. */
+    private GitSource beside(String name, String other, SharedDefinitions shared) {
+        GitSettings settings = settings(repo.url(), name, "main", directory.resolve("cache-" + name));
+        String elsewhere = settings(repo.url(), other, "main", directory).origin();
+        SpecReader specs = new SpecReader("default", Set.of());
+        SourceScope scope = new SourceScope(
+                new Origin(settings.origin(), "here", name, Map.of(other, elsewhere)),
+                Set.of(),
+                shared,
+                List.of(new SourceScope.Neighbor(other, other, specs)));
+        // By the real clock, a source fetches only when the test says so
+        GitSource source = new GitSource(
+                settings, scope, AcceptedCommits.none(), new CommitReader(specs)::read, store, Clock.systemUTC());
+        sources.add(source);
+        return source;
+    }
+
     /** Processes a commit as the source does, without its pauses; returns all violations. */
     private List<Violation> probe() throws Exception {
         GitSettings settings = settings(repo.url(), "", "main", directory.resolve("cache"));
@@ -434,8 +526,9 @@ class RemovalTest {
         CommitFiles snapshot = repository.fetch(() -> {});
         CommitContent reading = CommitContent.of(snapshot, new SpecReader("default", Set.of()).read(snapshot.files()));
         LeftoverSearch search = new LeftoverSearch(settings, repository, snapshot.commit(), () -> {});
-        StoreUpdate update =
-                StoreUpdate.to(reading, store, List.of(), SourceScope.alone(settings, "here"), search, () -> {});
+        SourceScope scope = SourceScope.alone(settings, "here");
+        MovedEnsembles moved = new MovedEnsembles(repository, scope, () -> {});
+        StoreUpdate update = StoreUpdate.to(reading, store, List.of(), scope, moved, search, () -> {});
         return reading.with(update.violations()).violations();
     }
 

@@ -195,6 +195,11 @@ public final class RemoteUrl {
         return scheme + "://" + host.toLowerCase(Locale.ROOT) + (usual ? "" : ":" + port) + "/" + repositoryPath();
     }
 
+    /** Whether both name the same repository, even if one does by SSH and the other by HTTPS. */
+    public boolean isSameRepository(RemoteUrl other) {
+        return host.equalsIgnoreCase(other.host) && repositoryPath().equals(other.repositoryPath());
+    }
+
     /** The path without slashes at its ends and without {@code .git}, as forges name a repository. */
     public String repositoryPath() {
         return path.replaceAll("/+", "/")

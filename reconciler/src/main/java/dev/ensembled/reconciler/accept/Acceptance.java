@@ -77,7 +77,7 @@ public final class Acceptance {
         Map<EnsembleId, Violation> left = removed.isEmpty() ? Map.of() : leftovers.find(removed);
         RemovalConfirmation confirmation = new RemovalConfirmation(commit, known, verdicts, left.keySet());
         left.forEach((id, why) -> verdicts.computeIfPresent(id, (same, verdict) -> verdict.held(why)));
-        verdicts.replaceAll((id, verdict) -> confirmation.confirmed(verdict));
+        verdicts.replaceAll((id, verdict) -> undefined.postponed(confirmation.confirmed(verdict)));
         return decided(verdicts.values());
     }
 

@@ -26,11 +26,10 @@ import java.util.TreeSet;
  *   <li>orphaned, if it came from another source than this one;
  *   <li>held, if its file exists and has content, but defines no ensemble;
  *   <li>held, if its file names no namespace, and defines it in another one instead;
- *   <li>held, if its spec says {@code deletionPolicy: Delete} and the commit defines it under another name instead, or another source
- *       that may define it has not been read yet;
+ *   <li>held, if its spec says {@code deletionPolicy: Delete} and the commit defines it under another name instead;
  *   <li>orphaned, if its spec does not say {@code deletionPolicy: Delete}, or if there is a {@link #reasonNotToRemove
  *       reason not to remove it};
- *   <li>removed.
+ *   <li>removed, but {@link #postponed not before} all other sources have been read.
  * </ol>
  */
 final class RemovedEnsembles {
@@ -172,20 +171,38 @@ final class RemovedEnsembles {
         if (stored.spec().deletionPolicy() == DeletionPolicy.Orphan) {
             return orphan(stored, before, SourceMessages.noLongerDefined(stored.id(), path));
         }
-        Set<String> unread = new TreeSet<>(commit.origin().others().keySet());
-        unread.removeAll(commit.context().read());
-        if (!unread.isEmpty()) {
-            // What waits for a confirmation, or keeps running, must still do so when all sources have been read
-            boolean waits = SourceState.RemovalPending.name().equals(before.state()) || SourceState.isReleased(before);
-            return waits
-                    ? Verdict.of(new Hold(stored.id(), before))
-                    : hold(stored, before, SourceMessages.unread(stored.id(), path, unread));
+        if (SourceState.isReleased(before) && !unreadSources().isEmpty()) {
+            // What keeps running must still do so when all sources have been read
+            return Verdict.of(new Hold(stored.id(), before));
         }
         return reasonNotToRemove(stored, before)
                 .map(why -> orphan(stored, before, SourceMessages.notRemoved(stored.id(), path, why)))
                 .orElseGet(() -> Verdict.of(new Remove(
                         stored.id(),
                         before.with(SourceState.Removed.name(), SourceMessages.removed(stored.id(), path)))));
+    }
+
+    /**
+     * Postpones a deletion while another source, which may define the ensemble, has not been read. This comes after the removals of
+     * the commit were counted: otherwise they would pass one by one, without their confirmation.
+     */
+    Verdict postponed(Verdict verdict) {
+        Set<String> unread = unreadSources();
+        if (unread.isEmpty() || !(verdict.change() instanceof Remove removal)) {
+            return verdict;
+        }
+        StoredEnsemble stored = known.get(removal.id());
+        SourceStatus before = stored.source().orElseThrow();
+        // A confirmation holds only as long as the status names its removal
+        return SourceState.RemovalPending.name().equals(before.state())
+                ? Verdict.of(new Hold(stored.id(), before))
+                : hold(stored, before, SourceMessages.unread(stored.id(), before.path(), unread));
+    }
+
+    private Set<String> unreadSources() {
+        Set<String> unread = new TreeSet<>(commit.origin().others().keySet());
+        unread.removeAll(commit.context().read());
+        return unread;
     }
 
     /**

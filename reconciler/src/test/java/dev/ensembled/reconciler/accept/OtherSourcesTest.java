@@ -212,7 +212,19 @@ class OtherSourcesTest {
         defines("solr", 3, "Orphan");
         context = SourceContext.NONE;
 
-        assertThat(decide(OF_MAIN).changes()).extracting(Change::id).containsExactly(SOLR);
+        assertThat(of(KAFKA, OF_MAIN).source().state()).isEqualTo("RemovalPending");
+    }
+
+    @Test
+    void deletionThatWaitsForAnotherSourceCountsAmongTheRemovalsOfItsCommit() {
+        EnsembleId hbase = new EnsembleId("prod", "hbase");
+        stores(KAFKA, "Delete", synced(OF_MAIN, "kafka.yaml"));
+        stores(hbase, "Orphan", synced(OF_MAIN, "hbase.yaml"));
+        defines("solr", 3, "Orphan");
+        context = SourceContext.NONE;
+
+        assertThat(of(KAFKA, OF_MAIN)).isInstanceOf(AwaitRemoval.class);
+        assertThat(of(hbase, OF_MAIN)).isInstanceOf(AwaitRemoval.class);
     }
 
     @Test

@@ -1,0 +1,127 @@
+package dev.ensembled.git;
+
+import dev.ensembled.common.DisplayText;
+import dev.ensembled.common.ExplainedException;
+import dev.ensembled.common.LogEntry;
+import dev.ensembled.common.LogKey;
+import dev.ensembled.git.SourceScope.Neighbor;
+import dev.ensembled.git.tree.TreeReader;
+import dev.ensembled.reconciler.accept.Definition;
+import dev.ensembled.reconciler.accept.SourceContext;
+import dev.ensembled.reconciler.spec.model.EnsembleId;
+import dev.ensembled.reconciler.spec.model.EnsembleSpec.DeletionPolicy;
+import dev.ensembled.reconciler.spec.model.StoredEnsemble;
+import dev.ensembled.reconciler.spec.read.Leftover;
+import dev.ensembled.reconciler.spec.read.ParsedCommit;
+import dev.ensembled.reconciler.spec.read.ParsedCommit.Found;
+import dev.ensembled.reconciler.spec.read.SearchedFile;
+import dev.ensembled.reconciler.spec.read.SourceFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.eclipse.jgit.lib.ObjectId;
+import org.eclipse.jgit.lib.Repository;
+import org.eclipse.jgit.revwalk.RevCommit;
+import org.eclipse.jgit.revwalk.RevWalk;
+import org.eclipse.jgit.treewalk.TreeWalk;
+import org.jboss.logging.Logger;
+
+/**
+ * Finds the ensembles that a commit has moved to the directory of another source of the same repository. That source may read the
+ * commit later, or much later if it follows tags, so its directory is read here, from the same commit. Nothing is accepted from
+ * it: what is found only prevents a deletion.
+ *
+ * @param heartbeat called before each file
+ */
+record MovedEnsembles(GitRepository repository, SourceScope scope, Runnable heartbeat) {
+    private static final Logger LOG = Logger.getLogger(MovedEnsembles.class);
+
+    /** Returns what the other sources define, including what they will define when they read this commit. */
+    SourceContext context(CommitContent commit, List<StoredEnsemble> stored) {
+        SourceContext known = scope.definitions().around(scope.origin().name(), scope.namespaces());
+        List<Leftover> gone = deletable(commit, stored);
+        if (gone.isEmpty()) {
+            return known;
+        }
+        Map<EnsembleId, Definition> definitions = new HashMap<>(known.definitions());
+        Set<String> read = new HashSet<>(known.read());
+        for (Neighbor neighbor : scope.neighbors()) {
+            try {
+                for (SourceFile file : files(commit.commit().id(), neighbor.path())) {
+                    heartbeat.run();
+                    moved(gone, file, neighbor).forEach(id -> definitions.putIfAbsent(id, definition(neighbor, file)));
+                }
+            } catch (IOException | ExplainedException e) {
+                LogEntry.of("cannot read the directory of another source, no ensemble is deleted")
+                        .with(LogKey.SOURCE, neighbor.name())
+                        .with(LogKey.COMMIT, commit.commit().id())
+                        .with(LogKey.REASON, DisplayText.oneLine(e.toString()))
+                        .warn(LOG);
+                read.remove(neighbor.name());
+            }
+        }
+        return new SourceContext(known.namespaces(), definitions, read);
+    }
+
+    /** The ensembles of this source that the commit does not define, and whose removal would delete them. */
+    private List<Leftover> deletable(CommitContent commit, List<StoredEnsemble> stored) {
+        Set<EnsembleId> defined =
+                commit.parsed().ensembles().stream().map(Found::id).collect(Collectors.toSet());
+        return stored.stream()
+                .filter(one -> one.spec().deletionPolicy() == DeletionPolicy.Delete && !defined.contains(one.id()))
+                .flatMap(one -> one.source().stream()
+                        .filter(source -> !scope.origin().isOfAnother(source))
+                        .map(source -> new Leftover(one.id(), source.path())))
+                .toList();
+    }
+
+    private List<SourceFile> files(String id, String path) throws IOException, ExplainedException {
+        try (Repository local = repository.open();
+                RevWalk commits = new RevWalk(local)) {
+            RevCommit commit = commits.parseCommit(ObjectId.fromString(id));
+            if (!path.isEmpty()) {
+                try (TreeWalk found = TreeWalk.forPath(commits.getObjectReader(), path, commit.getTree())) {
+                    if (found == null || !found.isSubtree()) {
+                        return List.of();
+                    }
+                }
+            }
+            // The fetch may have left out large files, which are no specs.
+            return new TreeReader(commits.getObjectReader(), commit, path, file -> true)
+                    .read(Optional.empty())
+                    .files();
+        }
+    }
+
+    /** A file that was moved and broken in one commit counts if its text may be about the ensemble. */
+    private static List<EnsembleId> moved(List<Leftover> gone, SourceFile file, Neighbor neighbor) {
+        List<Leftover> named = gone.stream()
+                .filter(one -> file.text().contains(one.id().name()))
+                .toList();
+        if (named.isEmpty()) {
+            return List.of();
+        }
+        ParsedCommit parsed = neighbor.specs().read(List.of(file));
+        boolean unidentified =
+                parsed.invalid().isEmpty() && !parsed.invalidPaths().isEmpty();
+        SearchedFile text = SearchedFile.of(file.path(), file.text().getBytes(StandardCharsets.UTF_8));
+        return named.stream()
+                .filter(one ->
+                        parsed.ensembles().stream().anyMatch(found -> found.id().equals(one.id()))
+                                || parsed.invalid().contains(one.id())
+                                || (unidentified && one.in(text).isPresent()))
+                .map(Leftover::id)
+                .toList();
+    }
+
+    /** It does not compete for the ensemble: the other source has not checked the commit yet. */
+    private Definition definition(Neighbor neighbor, SourceFile file) {
+        return new Definition(neighbor.name(), scope.origin().others().get(neighbor.name()), file.path(), false);
+    }
+}
