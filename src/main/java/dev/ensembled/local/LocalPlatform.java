@@ -66,13 +66,19 @@ public final class LocalPlatform implements Platform, DryRun, AutoCloseable {
      *
      * @param dir the state directory
      * @param processExited called when a server process has ended unexpectedly, or was started again
-     * @throws IllegalStateException if another daemon uses the directory
+     * @throws IllegalStateException if another daemon uses the directory, or the servers of a copy of it run
      * @throws IOException if the directory cannot be used
      */
     public static LocalPlatform open(Path dir, ServerProbe probe, Clock clock, Consumer<EnsembleId> processExited)
             throws IOException {
         Path absolute = dir.toAbsolutePath().normalize();
-        return new LocalPlatform(absolute, DirectoryLock.take(absolute), probe, clock, processExited);
+        DirectoryLock lock = DirectoryLock.take(absolute);
+        try {
+            return new LocalPlatform(absolute, lock, probe, clock, processExited);
+        } catch (IOException | RuntimeException e) {
+            lock.close();
+            throw e;
+        }
     }
 
     private LocalPlatform(
@@ -82,6 +88,7 @@ public final class LocalPlatform implements Platform, DryRun, AutoCloseable {
         this.directories = new Directories(dir.resolve("servers"));
         this.applied = new AppliedConfigurations(directories);
         this.ports = PortAllocation.open(dir, directories);
+        ports.requireNoRunningCopy();
         ServerCommand command = new ServerCommand(ServerClassPath.find());
         this.supervisor = new Supervisor(directories, clock, command, processExited);
         this.data = new LocalData(directories, applied, ports, command);
@@ -131,10 +138,13 @@ public final class LocalPlatform implements Platform, DryRun, AutoCloseable {
     /**
      * Checks that no other daemon uses a directory, so that the conflict is reported before anything is started.
      *
-     * @throws IllegalStateException if another daemon uses the directory
+     * @throws IllegalStateException if another daemon uses the directory, or the servers of a copy of it run
      */
     public static void requireFree(Path dir) throws IOException {
-        DirectoryLock.take(dir).close();
+        DirectoryLock lock = DirectoryLock.take(dir);
+        try (lock) {
+            PortAllocation.open(dir, new Directories(dir.resolve("servers"))).requireNoRunningCopy();
+        }
     }
 
     @Override

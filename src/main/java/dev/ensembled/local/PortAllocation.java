@@ -6,6 +6,8 @@ import dev.ensembled.local.file.JsonFile;
 import dev.ensembled.local.file.UnreadableFileException;
 import dev.ensembled.local.process.Directories;
 import dev.ensembled.local.process.Ports;
+import dev.ensembled.local.process.ProcessRecord;
+import dev.ensembled.local.process.ServerDirectory;
 import dev.ensembled.local.process.ServerDisk;
 import dev.ensembled.reconciler.desired.ServerConfig.Endpoint;
 import dev.ensembled.reconciler.observed.Membership;
@@ -76,6 +78,46 @@ final class PortAllocation {
             allocation.recover(directories);
         }
         return allocation;
+    }
+
+    /**
+     * Checks that no server of a copy of this directory runs, or of the directory of which this one is a copy. A copy has the
+     * process records and the ports of the original: its daemon would take over those servers, and its own servers would join them.
+     *
+     * @throws IllegalStateException if one does
+     */
+    synchronized void requireNoRunningCopy() {
+        Path dir = file.path().getParent();
+        Optional<Path> other = ProcessRecord.directoriesInUse()
+                .map(ServerDirectory::stateDirectory)
+                .distinct()
+                .filter(candidate -> isCopy(candidate, dir))
+                .findFirst();
+        if (other.isPresent()) {
+            throw new IllegalStateException(
+                    "the servers of " + other.get() + " are running, and have the same ports as those of "
+                            + dir
+                            + ", as a copy of a directory does: only one of the two can run at a time. Stop the daemon of "
+                            + other.get()
+                            + " with Ctrl-C (if it was killed, start it first), or choose a new directory with --dir");
+        }
+    }
+
+    private boolean isCopy(Path other, Path dir) {
+        try {
+            return !Files.isSameFile(other, dir)
+                    && file(other).read(Content.class).stream()
+                            .flatMap(content -> content.ensembles().entrySet().stream())
+                            .anyMatch(theirs -> hasPorts(theirs.getKey(), theirs.getValue()));
+        } catch (IOException e) {
+            // It has been moved, perhaps to this place, or it belongs to another user.
+            return false;
+        }
+    }
+
+    private boolean hasPorts(String ensemble, SortedMap<Integer, Ports> theirs) {
+        return byEnsemble.getOrDefault(ensemble, new TreeMap<>()).entrySet().stream()
+                .anyMatch(ours -> ours.getValue().equals(theirs.get(ours.getKey())));
     }
 
     private static JsonFile file(Path dir) {

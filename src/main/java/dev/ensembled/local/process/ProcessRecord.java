@@ -23,6 +23,8 @@ public record ProcessRecord(
         String uid, Long pid, Instant started, Instant created, String revision, Map<String, String> aspects) {
 
     private static final Pattern UID = Pattern.compile(Pattern.quote(ServerCommand.marker("")) + "(\\S+)");
+    private static final Pattern PLACE =
+            Pattern.compile(Pattern.quote(ServerCommand.place(Path.of(""))) + "(/.*?) -Xmx");
 
     public ProcessRecord {
         Objects.requireNonNull(uid, "uid");
@@ -57,6 +59,14 @@ public record ProcessRecord(
                         // Started by a version that did not put the directory on the command line.
                         || line.endsWith(" " + new ServerDirectory(dir).zooCfg()))
                 .isPresent());
+    }
+
+    /** The directories in which the servers of all state directories on this machine were started. */
+    public static Stream<ServerDirectory> directoriesInUse() {
+        return ProcessHandle.allProcesses()
+                .flatMap(process -> process.info().commandLine().stream())
+                .flatMap(line -> PLACE.matcher(line).results().limit(1))
+                .map(place -> new ServerDirectory(Path.of(place.group(1))));
     }
 
     private static Optional<String> uidOf(ProcessHandle process) {

@@ -2,10 +2,13 @@ package dev.ensembled.local.process;
 
 import dev.ensembled.reconciler.desired.SaslUsers;
 import dev.ensembled.reconciler.desired.ServerTls;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The part of the configuration of servers that concerns TLS and the users of clients.
@@ -17,6 +20,9 @@ import java.util.TreeMap;
 public record Security(SortedMap<String, String> settings, String users, SortedMap<String, String> aspects) {
     /** Without TLS and without users. */
     static final Security NONE = new Security(new TreeMap<>(), "", new TreeMap<>());
+
+    /** The end of {@code DIR/stores/NAMESPACE/NAME/FILE}. */
+    private static final Pattern STORE = Pattern.compile("/(stores(?:/[^/]+){3})$");
 
     public Security {
         settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));
@@ -36,6 +42,21 @@ public record Security(SortedMap<String, String> settings, String users, SortedM
         SortedMap<String, String> aspects = new TreeMap<>(tls.aspects());
         aspects.putAll(users.aspects());
         return new Security(settings, passwords.isEmpty() ? "" : jaas(passwords), aspects);
+    }
+
+    /**
+     * The settings that name key stores and trust stores, with their paths in this state directory. The stored paths are those of
+     * the place where the directory was when the configuration was applied; it may have been moved or copied since.
+     */
+    Map<String, String> storesIn(Path stateDirectory) {
+        Map<String, String> stores = new TreeMap<>();
+        settings.forEach((key, value) -> {
+            Matcher store = STORE.matcher(value);
+            if (key.endsWith("Store.location") && store.find()) {
+                stores.put(key, stateDirectory.resolve(store.group(1)).toString());
+            }
+        });
+        return stores;
     }
 
     /** Passwords are quoted, as {@code start.sh} does it in a cluster. */

@@ -21,6 +21,11 @@ import java.util.stream.Stream;
 public record ServerDirectory(Path dir) {
     private static final String SUPER_DIGEST = "DigestAuthenticationProvider.superDigest";
 
+    /** {@code DIR}, in which the directory of the server is. */
+    public Path stateDirectory() {
+        return dir.resolve("../../../..").normalize();
+    }
+
     Path data() {
         return dir.resolve("data");
     }
@@ -97,6 +102,7 @@ public record ServerDirectory(Path dir) {
     void configure(ServerConfiguration target, Path membership, Ports ports) throws IOException {
         makeDirectories();
         SortedMap<String, String> settings = target.allSettings();
+        settings.putAll(target.security().storesIn(stateDirectory()));
         settings.put("dataDir", data().toString());
         settings.put("dataLogDir", datalog().toString());
         settings.put("dynamicConfigFile", membership.toString());

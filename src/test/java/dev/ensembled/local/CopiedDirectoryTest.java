@@ -1,0 +1,90 @@
+package dev.ensembled.local;
+
+import static dev.ensembled.local.LocalEnsemble.ID;
+import static dev.ensembled.local.LocalEnsemble.desired;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import dev.ensembled.common.certificate.TestAuthority;
+import dev.ensembled.local.process.ProcessRecord;
+import dev.ensembled.reconciler.desired.Desired;
+import dev.ensembled.reconciler.spec.model.TlsSpec;
+import dev.ensembled.stub.RolloutBuilder;
+import dev.ensembled.stub.SpecBuilder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A state directory that is copied, moved, or reached by another path. */
+@Timeout(600)
+class CopiedDirectoryTest {
+    @TempDir
+    Path dir;
+
+    @AfterEach
+    void endEveryServer() {
+        ProcessRecord.runningBelow(dir).forEach(ProcessHandle::destroyForcibly);
+    }
+
+    @Test
+    void copyIsRejectedWhileTheOriginalRunsAndStartsAfterwards() throws Exception {
+        Desired desired = desired(1, 0, Map.of());
+        Path original = dir.resolve("the original");
+        Path copy = dir.resolve("copy");
+        try (LocalEnsemble ensemble = new LocalEnsemble(original)) {
+            ensemble.settle(desired);
+            Map<Integer, Long> pids = ensemble.platform().pids(ID);
+            assertThat(new ProcessBuilder("cp", "-R", original.toString(), copy.toString())
+                            .start()
+                            .waitFor())
+                    .isZero();
+
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> new LocalEnsemble(copy).close())
+                    .withMessageContaining("the servers of " + original + " are running");
+            assertThatIllegalStateException().isThrownBy(() -> LocalPlatform.requireFree(copy));
+
+            // The same directory by another path is no copy: its next daemon takes the server over
+            ensemble.platform().close();
+            try (LocalEnsemble next = new LocalEnsemble(Files.createSymbolicLink(dir.resolve("link"), original))) {
+                assertThat(next.platform().pids(ID)).isEqualTo(pids);
+            }
+        }
+        try (LocalEnsemble ensemble = new LocalEnsemble(copy)) {
+            ensemble.await(desired, LocalEnsemble::allServe);
+        }
+    }
+
+    @Test
+    void movedDirectoryStartsWithTlsBetweenServers() throws Exception {
+        Desired desired = Desired.of(
+                ID,
+                SpecBuilder.voters(1)
+                        .jvm("128Mi")
+                        .rollout(RolloutBuilder.unsettled())
+                        .tls(new TlsSpec(true, null))
+                        .build(),
+                1);
+        Path before = dir.resolve("before");
+        Path secret = Files.createDirectories(before.resolve("secrets/streaming/kafka-quorum-tls"));
+        for (Map.Entry<String, String> file : new TestAuthority("first").issue().entrySet()) {
+            Files.writeString(secret.resolve(file.getKey()), file.getValue());
+        }
+        try (LocalEnsemble ensemble = new LocalEnsemble(before)) {
+            ensemble.settle(desired);
+        }
+
+        Path after = Files.move(before, dir.resolve("after"));
+
+        try (LocalEnsemble ensemble = new LocalEnsemble(after)) {
+            assertThat(after.resolve("servers/streaming/kafka/1/conf/zoo.cfg"))
+                    .content()
+                    .doesNotContain(before.toString());
+            ensemble.await(desired, LocalEnsemble::allServe);
+        }
+    }
+}
