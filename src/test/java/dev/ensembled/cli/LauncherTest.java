@@ -1,0 +1,149 @@
+package dev.ensembled.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The launcher of the source tree in several terminals at once, with scripts in the place of Maven and Java. */
+@Timeout(120)
+class LauncherTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private static final String MAVEN =
+            """
+            #!/bin/sh
+            [ "$1" != --version ] || exec printf 'Apache Maven 3.9.9\\nJava version: 17.0.1\\n'
+            echo build >>builds
+            while [ -f slow ]; do sleep 0.1; done
+            mkdir -p target/quarkus-app
+            touch target/quarkus-app/quarkus-run.jar
+            """;
+
+    /** The daemon runs until its input ends. */
+    private static final String JAVA =
+            """
+            #!/bin/sh
+            echo started
+            case "$*" in *" local") read -r _ ;; esac
+            exit 0
+            """;
+
+    @TempDir
+    Path dir;
+
+    private final List<Process> terminals = new ArrayList<>();
+
+    @BeforeEach
+    void makeSourceTree() throws IOException {
+        Path root = Path.of(System.getProperty("ensembled.root"));
+        for (String launcher : List.of("ensembled", "src/main/package/ensembled")) {
+            script(launcher, Files.readString(root.resolve(launcher)));
+        }
+        script("bin/mvn", MAVEN);
+        script("bin/java", JAVA);
+        Files.writeString(dir.resolve("pom.xml"), "");
+    }
+
+    @AfterEach
+    void end() {
+        for (Process terminal : terminals) {
+            terminal.descendants().forEach(ProcessHandle::destroyForcibly);
+            terminal.destroyForcibly();
+        }
+    }
+
+    @Test
+    void changedSourcesAreNotBuiltUnderARunningDaemon() throws Exception {
+        Process daemon = launch("local");
+        awaitOutput(daemon, "started");
+        Files.setLastModifiedTime(
+                dir.resolve("target/quarkus-app/quarkus-run.jar"),
+                FileTime.from(Instant.now().minusSeconds(3600)));
+
+        Process command = launch("run");
+
+        assertThat(command.waitFor()).isZero();
+        assertThat(output(command)).contains("a daemon (process " + daemon.pid() + ") runs from it", "started");
+        assertThat(builds()).isEqualTo(1);
+
+        daemon.getOutputStream().close();
+        daemon.waitFor();
+        assertThat(launch("run").waitFor()).isZero();
+        assertThat(builds()).isEqualTo(2);
+    }
+
+    @Test
+    void secondTerminalWaitsForTheBuildOfTheFirst() throws Exception {
+        Path slow = Files.createFile(dir.resolve("slow"));
+        Process first = launch("run");
+        awaitOutput(first, "building");
+        Process second = launch("run");
+        awaitOutput(second, "waiting for the build of process " + first.pid());
+
+        Files.delete(slow);
+
+        assertThat(first.waitFor()).isZero();
+        assertThat(second.waitFor()).isZero();
+        assertThat(output(second)).contains("started");
+        assertThat(builds()).isEqualTo(1);
+    }
+
+    @Test
+    void launcherThatWasKilledInItsBuildBlocksNoOther() throws Exception {
+        Path slow = Files.createFile(dir.resolve("slow"));
+        Process killed = launch("run");
+        await().atMost(TIMEOUT).until(() -> Files.exists(dir.resolve("builds")));
+        List<ProcessHandle> build = killed.descendants().toList();
+        killed.destroyForcibly().waitFor();
+        build.forEach(ProcessHandle::destroyForcibly);
+        Files.delete(slow);
+
+        Process next = launch("run");
+
+        assertThat(next.waitFor()).isZero();
+        assertThat(output(next)).contains("started");
+    }
+
+    private void script(String name, String text) throws IOException {
+        Path file = dir.resolve(name);
+        Files.createDirectories(file.getParent());
+        assertThat(Files.writeString(file, text).toFile().setExecutable(true)).isTrue();
+    }
+
+    private Process launch(String command) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(
+                        "bash", dir.resolve("ensembled").toString(), command)
+                .redirectErrorStream(true)
+                .redirectOutput(dir.resolve("terminal-" + terminals.size()).toFile());
+        builder.environment().put("PATH", dir.resolve("bin") + ":" + System.getenv("PATH"));
+        builder.environment().put("JAVA_HOME", dir.toString());
+        Process process = builder.start();
+        terminals.add(process);
+        return process;
+    }
+
+    private String output(Process process) throws IOException {
+        return Files.readString(dir.resolve("terminal-" + terminals.indexOf(process)));
+    }
+
+    private void awaitOutput(Process process, String text) {
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(output(process)).contains(text));
+    }
+
+    private int builds() throws IOException {
+        return Files.readAllLines(dir.resolve("builds")).size();
+    }
+}
