@@ -11,7 +11,13 @@ import dev.ensembled.reconciler.commitplan.CommitPlan;
 import dev.ensembled.reconciler.cycle.RetryLaterException;
 import dev.ensembled.reconciler.spec.model.SafeText;
 import dev.ensembled.web.health.DaemonState;
-import io.vertx.core.http.HttpServerRequest;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.timeout.IdleStateEvent;
+import io.vertx.core.net.impl.ConnectionBase;
+import io.vertx.ext.web.RoutingContext;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.HeaderParam;
 import jakarta.ws.rs.POST;
@@ -22,6 +28,7 @@ import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response.Status;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.NoSuchElementException;
 import java.util.concurrent.Semaphore;
 
 /** The plan of files that are not pushed yet. It changes nothing, and requires the right to read the ensembles. */
@@ -59,17 +66,20 @@ public class PlanResource {
     @Consumes(MediaType.APPLICATION_JSON)
     @Produces(MediaType.APPLICATION_JSON)
     public CommitPlan plan(
-            @HeaderParam("Authorization") String authorization, @Context HttpServerRequest request, InputStream body) {
+            @HeaderParam("Authorization") String authorization, @Context RoutingContext context, InputStream body) {
         if (!daemon.runs()) {
             throw ApiUser.failure(
                     Status.SERVICE_UNAVAILABLE, "the configuration of the daemon is invalid: see its readiness");
         }
-        ApiUser user = ApiUser.of(logins, authorization, HttpGuard.isLoopback(request.localAddress()));
+        ApiUser user = ApiUser.of(
+                logins, authorization, HttpGuard.isLoopback(context.request().localAddress()));
         if (!free.tryAcquire()) {
             throw ApiUser.failure(Status.TOO_MANY_REQUESTS, "other plans are being made: try again in a few seconds");
         }
         try {
-            return planner.plan(parsed(body), user::reads);
+            PlanRequest request = parsed(body);
+            keepOpenUntilAnswered(context);
+            return planner.plan(request, user::reads);
         } catch (Planner.RequestTooLargeException e) {
             throw ApiUser.failure(Status.REQUEST_ENTITY_TOO_LARGE, e.getMessage());
         } catch (Planner.UnknownSourceException e) {
@@ -79,6 +89,33 @@ public class PlanResource {
         } finally {
             free.release();
         }
+    }
+
+    /**
+     * Exempts a connection from {@code quarkus.http.idle-timeout}, which is meant for clients that keep the daemon waiting. Vert.x has
+     * no setting for one request, and bytes that are sent to keep the connection busy would fix the status before it is known.
+     */
+    private static void keepOpenUntilAnswered(RoutingContext context) {
+        ChannelHandlerContext connection = ((ConnectionBase) context.request().connection()).channelHandlerContext();
+        ChannelHandler exemption = new ChannelInboundHandlerAdapter() {
+            @Override
+            public void userEventTriggered(ChannelHandlerContext self, Object event) {
+                if (!(event instanceof IdleStateEvent)) {
+                    self.fireUserEventTriggered(event);
+                }
+            }
+        };
+        ChannelPipeline pipeline = connection.pipeline();
+        try {
+            pipeline.addBefore(connection.name(), null, exemption);
+        } catch (NoSuchElementException e) {
+            throw ApiUser.failure(Status.BAD_REQUEST, "the client has closed the connection");
+        }
+        context.addEndHandler(ended -> {
+            if (pipeline.context(exemption) != null) {
+                pipeline.remove(exemption);
+            }
+        });
     }
 
     static PlanRequest parsed(InputStream body) {

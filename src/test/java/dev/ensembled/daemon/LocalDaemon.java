@@ -64,12 +64,17 @@ final class LocalDaemon {
     /** Starts a daemon of the local platform with these settings instead of those of the command {@code local}. */
     static LocalDaemon start(Path dir, Map<String, String> settings) throws Exception {
         Files.deleteIfExists(dir.resolve("endpoints.json"));
+        return start(dir, command(dir, settings));
+    }
+
+    /** The command that {@link #start(Path, Map)} runs. */
+    static ProcessBuilder command(Path dir, Map<String, String> settings) {
         Map<String, String> all = new TreeMap<>(new LocalDirectory(dir).settings(freePort()));
         all.putAll(settings);
         List<String> options = all.entrySet().stream()
                 .map(setting -> "-D" + setting.getKey() + "=" + setting.getValue())
                 .toList();
-        return new LocalDaemon(dir, launch(root(), dir, options, List.of("run"))).awaitStart();
+        return command(Path.of(System.getProperty("java.home")), root(), dir, options, List.of("run"));
     }
 
     /** Starts a daemon by a command that uses this directory. */
@@ -118,8 +123,18 @@ final class LocalDaemon {
 
     private static Process launch(Path root, Path dir, List<String> options, List<String> subcommand)
             throws IOException {
+        return started(dir, command(Path.of(System.getProperty("java.home")), root, dir, options, subcommand));
+    }
+
+    /** The command {@code local} with this installation of Java. */
+    static ProcessBuilder command(Path javaHome, Path dir, String... options) {
+        return command(javaHome, root(), dir, List.of(options), local(dir));
+    }
+
+    private static ProcessBuilder command(
+            Path javaHome, Path root, Path dir, List<String> options, List<String> subcommand) {
         List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add(javaHome.resolve("bin/java").toString());
         // As the launcher does
         command.addAll(List.of("@" + root().resolve("src/main/package/daemon.options"), "-Densembled.home=" + root));
         command.addAll(options);
@@ -129,7 +144,7 @@ final class LocalDaemon {
         ProcessBuilder daemon = new ProcessBuilder(command);
         // The commands of the person who runs the tests must not find it
         daemon.environment().put("XDG_STATE_HOME", dir.resolve("state").toString());
-        return started(dir, daemon);
+        return daemon;
     }
 
     private static Process started(Path dir, ProcessBuilder command) throws IOException {
@@ -277,6 +292,11 @@ final class LocalDaemon {
         if (git.waitFor() != 0) {
             throw new AssertionError(command + ": " + output);
         }
+    }
+
+    /** The process that was started: the daemon, or the command that runs it. */
+    ProcessHandle process() {
+        return process.toHandle();
     }
 
     void kill() throws InterruptedException {

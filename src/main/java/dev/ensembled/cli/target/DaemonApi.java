@@ -40,8 +40,10 @@ import java.util.stream.Stream;
  */
 public record DaemonApi(URI address, Optional<String> token, Closeable tunnel) implements Closeable {
     private static final Duration CONNECT = Duration.ofSeconds(5);
-    /** The longest time for an answer: for a plan, the daemon asks the servers of all ensembles that would change. */
+    /** The longest time until an answer begins. */
     static final Duration ANSWER = Duration.ofSeconds(60);
+    /** The same for a plan: the daemon asks the servers of up to 100 ensembles, which may all be slow. */
+    private static final Duration PLAN = Duration.ofMinutes(5);
 
     /** How long the daemon may take to read an annotation. */
     private static final Duration PERMITTED = Duration.ofSeconds(10);
@@ -70,7 +72,7 @@ public record DaemonApi(URI address, Optional<String> token, Closeable tunnel) i
                                 + " MiB of which a plan can be made: name the files that you want a plan of",
                         null);
             }
-            return plan(send(post("/api/v1/plan", body)));
+            return plan(send(post("/api/v1/plan", body, PLAN)));
         });
     }
 
@@ -82,7 +84,8 @@ public record DaemonApi(URI address, Optional<String> token, Closeable tunnel) i
      */
     public SubtreeReport restore(SubtreeRequest request, Consumer<SubtreeReport> progress) {
         return answered(() -> {
-            HttpResponse<Stream<String>> response = permitted(post("/api/v1/restore", JSON.writeValueAsBytes(request)));
+            HttpResponse<Stream<String>> response =
+                    permitted(post("/api/v1/restore", JSON.writeValueAsBytes(request), ANSWER));
             try (Stream<String> lines = response.body()) {
                 if (response.statusCode() != OK) {
                     throw refused(
@@ -141,9 +144,9 @@ public record DaemonApi(URI address, Optional<String> token, Closeable tunnel) i
         }
     }
 
-    private HttpRequest post(String path, byte[] body) {
+    private HttpRequest post(String path, byte[] body, Duration timeout) {
         HttpRequest.Builder builder = HttpRequest.newBuilder(address.resolve(path))
-                .timeout(ANSWER)
+                .timeout(timeout)
                 .header("Content-Type", "application/json")
                 .POST(BodyPublishers.ofByteArray(body));
         token.ifPresent(secret -> builder.header("Authorization", "Bearer " + secret));

@@ -2,12 +2,15 @@ package dev.ensembled.local.process;
 
 import dev.ensembled.reconciler.desired.SaslUsers;
 import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The command that starts a server. The class path is passed in the environment, which contains little else, to keep the
@@ -40,10 +43,28 @@ public record ServerCommand(ServerClassPath classPath) {
         return "-Densembled.place=" + dir;
     }
 
+    /**
+     * The Java for a server that starts now: that of the daemon, or, if an upgrade has removed it, the one that the launcher would
+     * choose now; empty if there is none.
+     */
+    static Optional<Path> java() {
+        Stream<Path> home = Stream.ofNullable(System.getenv("JAVA_HOME")).map(dir -> Path.of(dir, "bin", "java"));
+        Stream<Path> path = Stream.ofNullable(System.getenv("PATH"))
+                .flatMap(Pattern.compile(File.pathSeparator)::splitAsStream)
+                .map(dir -> Path.of(dir, "java"));
+        return Stream.concat(Stream.of(javaOfDaemon()), Stream.concat(home, path))
+                .filter(java -> java.isAbsolute() && Files.isRegularFile(java) && Files.isExecutable(java))
+                .findFirst();
+    }
+
+    static Path javaOfDaemon() {
+        return Path.of(System.getProperty("java.home"), "bin", "java");
+    }
+
     /** A builder that is ready to start; the output of the process is written to the server's log directory. */
     ProcessBuilder builder(ServerDirectory files, ServerConfiguration target, String uid) {
         List<String> line = new ArrayList<>();
-        line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        line.add(java().orElseGet(ServerCommand::javaOfDaemon).toString());
         line.add(marker(uid));
         line.add(place(files.dir()));
         line.add("-Xmx" + target.heapBytes());

@@ -211,6 +211,13 @@ public final class ServerSlot {
             stopped(next, "PortTaken", message, Disk.FINE);
             return;
         }
+        if (ServerCommand.java().isEmpty()) {
+            crashes++;
+            String message = ServerCommand.javaOfDaemon() + " no longer exists, and there is no other Java in JAVA_HOME"
+                    + " or on the PATH: install Java 17 or later there, or restart the daemon";
+            stopped(next, "JavaNotFound", message, Disk.FINE);
+            return;
+        }
         StartCheck.Result check = startCheck.pass(state.disk() == Disk.CORRUPT);
         if (!check.mayStart()) {
             String message = check.reason() + "; waiting for its data or a start permit";

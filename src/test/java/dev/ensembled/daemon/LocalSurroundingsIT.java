@@ -1,0 +1,162 @@
+package dev.ensembled.daemon;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ensembled.git.SampleRepository;
+import dev.ensembled.local.process.ProcessRecord;
+import dev.ensembled.local.process.ServerProcess;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What happens around {@code ensembled local} while it runs one server: to its terminal, its Java and its connections. */
+class LocalSurroundingsIT {
+    private static final Path JAVA_HOME = Path.of(System.getProperty("java.home"));
+    private static final String SPEC =
+            """
+            apiVersion: ensembled.dev/v1beta1
+            kind: ZooKeeperEnsemble
+            metadata: {name: dev, namespace: zookeeper}
+            spec: {version: 3.9.5, voters: 1, jvm: {heap: 128Mi}, rollout: {settle: 1s}}
+            """;
+
+    @TempDir
+    Path dir;
+
+    @TempDir
+    Path other;
+
+    private final List<ProcessHandle> started = new ArrayList<>();
+    private LocalDaemon daemon;
+
+    @BeforeEach
+    void makeRepository() throws IOException {
+        Path files = Files.createDirectory(other.resolve("files"));
+        Files.writeString(files.resolve("dev.yaml"), SPEC);
+        SampleRepository.create(dir.resolve("config.git"), files);
+    }
+
+    @AfterEach
+    void end() throws InterruptedException {
+        started.forEach(ProcessHandle::destroyForcibly);
+        if (daemon != null) {
+            daemon.kill();
+        }
+        ProcessRecord.runningBelow(dir).forEach(ProcessHandle::destroyForcibly);
+    }
+
+    @Test
+    void sighupFetchesAndEndsTheDaemonOnlyIfItsTerminalIsClosed() throws Exception {
+        assumeThat(System.getProperty("os.name"))
+                .as("the terminal is made by the command script of util-linux")
+                .isEqualTo("Linux");
+        ProcessBuilder terminal = LocalDaemon.command(dir, Map.of("ensembled.git.interval", "10m"));
+        String line = terminal.command().stream().map(word -> "'" + word + "'").collect(joining(" "));
+        // The tests themselves may run under nohup
+        terminal.command("script", "-qec", "exec env --default-signal=HUP " + line, "/dev/null");
+        daemon = LocalDaemon.start(dir, terminal);
+        ProcessHandle java = daemon.process().children().findFirst().orElseThrow();
+        started.add(java);
+        LocalDaemon.eventually("the first commit", () -> !daemon.members("dev").isEmpty());
+
+        // When a person sends the signal, then the daemon fetches, and outlives its wait for the terminal to close
+        daemon.push("dev.yaml", text -> text.replace("name: dev", "name: other") + "---\n" + text);
+        signal("HUP", java.pid());
+        Thread.sleep(6_000);
+        LocalDaemon.eventually(
+                "the second commit", () -> !daemon.members("other").isEmpty());
+        assertThat(ServerProcess.hasEnded(java)).isFalse();
+
+        // When the terminal is closed
+        daemon.kill();
+
+        LocalDaemon.eventually("the daemon has ended", () -> ServerProcess.hasEnded(java));
+        assertThat(ProcessRecord.runningBelow(dir)).isEmpty();
+        assertThat(dir.resolve("daemon.log")).content().contains("the terminal was closed");
+    }
+
+    @Tag("long")
+    @Test
+    void serverComesBackAfterAnUpgradeOfJava() throws Exception {
+        Path installed = other.resolve("java-old");
+        install(installed);
+        ProcessBuilder command = LocalDaemon.command(installed, dir);
+        command.environment().put("JAVA_HOME", JAVA_HOME.toString());
+        daemon = LocalDaemon.start(dir, command);
+        daemon.awaitWell("zookeeper/dev");
+
+        // When the upgrade has removed the programs of the former version
+        Files.delete(installed.resolve("bin/java"));
+        Files.delete(installed.resolve("lib/jspawnhelper"));
+        long pid = daemon.members("dev").get(1).pid();
+        signal("KILL", pid);
+
+        LocalDaemon.eventually("the server is back", () -> {
+            LocalDaemon.Member now = daemon.members("dev").get(1);
+            return now.pid() != pid && now.role().equals("leader");
+        });
+    }
+
+    /** Java finds its home by the real paths of these files; links will do for all others. */
+    private static void install(Path home) throws IOException {
+        Set<String> copied = Set.of("java", "libjli.so", "libjvm.so", "libjli.dylib", "libjvm.dylib");
+        try (Stream<Path> files = Files.walk(JAVA_HOME)) {
+            for (Path file : files.toList()) {
+                Path target = home.resolve(JAVA_HOME.relativize(file).toString());
+                if (Files.isDirectory(file) && !Files.isSymbolicLink(file)) {
+                    Files.createDirectories(target);
+                } else if (copied.contains(file.getFileName().toString())) {
+                    Files.copy(file, target);
+                } else {
+                    Files.createSymbolicLink(target, file);
+                }
+            }
+        }
+    }
+
+    @Test
+    void planMayTakeLongerThanAConnectionMayBeIdle() throws Exception {
+        daemon = LocalDaemon.start(dir, "-Dquarkus.http.idle-timeout=1s");
+        LocalDaemon.eventually("the server leads", () -> daemon.members("dev").values().stream()
+                .anyMatch(one -> one.role().equals("leader")));
+        // Given a server for whose answer the plan waits for 2 s
+        signal("STOP", daemon.members("dev").get(1).pid());
+        Map<String, String> file = Map.of("path", "dev.yaml", "text", SPEC.replace("128Mi", "256Mi"));
+        String body = new ObjectMapper().writeValueAsString(Map.of("files", List.of(file), "complete", true));
+
+        try (Socket client = new Socket(daemon.web().getHost(), daemon.web().getPort())) {
+            client.setSoTimeout((int) LocalDaemon.TIMEOUT.toMillis());
+            String request = "POST /api/v1/plan HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
+                    + "Authorization: Bearer " + Files.readString(dir.resolve("token"))
+                    + "\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
+            client.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+
+            // Then the plan arrives, and the connection, which is idle again, is closed after it
+            assertThat(new String(client.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                    .startsWith("HTTP/1.1 200")
+                    .contains("256Mi");
+        }
+    }
+
+    private static void signal(String signal, long pid) throws Exception {
+        assertThat(new ProcessBuilder("kill", "-" + signal, Long.toString(pid))
+                        .start()
+                        .waitFor())
+                .isZero();
+    }
+}
