@@ -1,5 +1,6 @@
 package dev.ensembled.reconciler.simulation.check;
 
+import java.util.stream.Stream;
 import dev.ensembled.reconciler.observed.Instance.Phase;
 import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.rollout.Decision;
@@ -120,7 +121,12 @@ public final class FinalStateChecker {
 
     /** The status is lost, members with data cannot serve at the wanted revision, and the stall says so. */
     private boolean isMembershipUnknown(Stalled stalled) {
-        return (history.has(EventType.RECREATE_RESOURCE) || history.has(EventType.RECREATE_ALL_OBJECTS))
+        return Stream.of(
+                                EventType.RECREATE_RESOURCE,
+                                EventType.RECREATE_ALL_OBJECTS,
+                                EventType.RESTORE_PODS_WITHOUT_STATUS,
+                                EventType.RESTORE_BLANK_PODS_WITHOUT_STATUS)
+                        .anyMatch(history::has)
                 && stalled.reason().contains("the membership is unknown")
                 && any(member -> member.disk.isUsable() && !member.template.isGood());
     }

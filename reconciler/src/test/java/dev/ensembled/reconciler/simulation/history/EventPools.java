@@ -170,6 +170,13 @@ final class EventPools {
         RETURN_CONFLICT
     };
 
+    static final EventType[] NAMESPACE_RESTORES = {
+        EventType.RESTORE_PODS,
+        EventType.RESTORE_PODS_WITHOUT_STATUS,
+        EventType.RESTORE_BLANK_PODS,
+        EventType.RESTORE_BLANK_PODS_WITHOUT_STATUS
+    };
+
     static final EventType[] ROLE_FAULTS = {KEEP_ROLE};
 
     static final EventType[] SCALE_PUSHES = {PUSH_SCALE};

@@ -54,6 +54,12 @@ public enum EventType {
     RECREATE_RESOURCE(Category.CLUSTER, "delete the resource and apply it again"),
     RECREATE_ALL_OBJECTS(Category.CLUSTER, "delete everything except the volumes and apply it again"),
     DELETE_SECRET(Category.CLUSTER, "delete the Secret of the super user"),
+    RESTORE_PODS(Category.CLUSTER, "re-create all pods with copied metadata, on intact volumes"),
+    RESTORE_PODS_WITHOUT_STATUS(
+            Category.CLUSTER, "re-create all pods with copied metadata, on intact volumes, and lose the status"),
+    RESTORE_BLANK_PODS(Category.CLUSTER, "re-create all pods with copied metadata, on blank volumes"),
+    RESTORE_BLANK_PODS_WITHOUT_STATUS(
+            Category.CLUSTER, "re-create all pods with copied metadata, on blank volumes, and lose the status"),
     STOP_LEADER_COMMITS(Category.CLUSTER, "the next reconfiguration leaves a non-committing leader (ZOOKEEPER-4708)"),
     KEEP_ROLE(Category.CLUSTER, "the next server whose role changes keeps its former role"),
     PARTITION_LEARNER(Category.CLUSTER, "partition the next learner before it becomes a member"),

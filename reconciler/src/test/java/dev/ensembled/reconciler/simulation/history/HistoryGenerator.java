@@ -65,6 +65,7 @@ final class HistoryGenerator {
             add(2, EventPools.DISASTERS, LAST_PUSH);
             add(2, EventPools.RESTORES, LAST_PUSH);
         }
+        add(faults && oneIn(10) ? 1 : 0, EventPools.NAMESPACE_RESTORES, LAST_PUSH);
         return new History(seed, voters, observers, bootstraps, backups, events);
     }
 

@@ -98,6 +98,13 @@ public final class CommitLog {
         }
     }
 
+    /** A server sets its data aside, on which the others count while it is a member. */
+    void setsDataAside(ModelMember member) {
+        if (member.disk.isUsable() && committed.voters().contains(member.id)) {
+            violation = Optional.of("member " + member.id + " sets its good data aside while it is a voter");
+        }
+    }
+
     long acknowledged() {
         return acknowledged;
     }

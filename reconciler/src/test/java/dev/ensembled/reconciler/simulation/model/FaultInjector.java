@@ -78,6 +78,21 @@ public final class FaultInjector {
         }
     }
 
+    /** A backup tool re-creates the pods that are not being deleted, and whose node runs. */
+    private void restoreNamespace(boolean blank, boolean losesStatus) {
+        for (ModelMember member : cluster.members) {
+            if (member.exists && member.phase != Phase.TERMINATING && cluster.now() >= member.nodeDownUntil) {
+                if (blank) {
+                    destroyDisk(member, Content.NOTHING);
+                }
+                cluster.pods.restore(member);
+            }
+        }
+        if (losesStatus) {
+            store.deleteResource(2_000);
+        }
+    }
+
     /** At most one member, with peers: otherwise nothing distinguishes it from a server that does not serve. */
     private void reportNotServingUntilRestart(ModelMember member) {
         if (member.mode == ModelMember.Mode.SERVING
@@ -108,6 +123,10 @@ public final class FaultInjector {
                 store.deleteResource(2_000 + event.duration());
                 cluster.api.deleteObjects();
             }
+            case RESTORE_PODS -> restoreNamespace(false, false);
+            case RESTORE_PODS_WITHOUT_STATUS -> restoreNamespace(false, true);
+            case RESTORE_BLANK_PODS -> restoreNamespace(true, false);
+            case RESTORE_BLANK_PODS_WITHOUT_STATUS -> restoreNamespace(true, true);
             case DELETE_SECRET -> store.deleteSecret();
             case GROW_DATA -> cluster.learners.growData();
             case FILL_STORAGE -> cluster.fillStorage();

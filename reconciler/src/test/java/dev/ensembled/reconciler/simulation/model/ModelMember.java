@@ -43,6 +43,8 @@ public final class ModelMember {
     public Optional<StartPermit> permit = Optional.empty();
     Membership permittedMembership = Disk.NO_MEMBERS;
     boolean permitUsed;
+    /** The last start permit of any pod of this member, which a backup of the namespace may contain. */
+    Optional<StartPermit> backedUpPermit = Optional.empty();
 
     public Mode mode = Mode.OFF;
     public boolean leads;

@@ -47,6 +47,7 @@ final class ModelStartScript {
 
     private void join(ModelMember member) {
         cluster.trace("member " + member.id + " sets its data aside and joins");
+        cluster.log.setsDataAside(member);
         member.permitUsed = true;
         member.disk.content = Content.NOTHING;
         member.disk.loadFailed = false;

@@ -27,6 +27,8 @@ public final class PodLifecycle {
         member.disk.content = Content.DATA;
         member.disk.writeMembership(membership);
         member.disk.hasVoted = true;
+        member.backedUpPermit = Optional.of(StartPermit.BOOTSTRAP);
+        member.permittedMembership = membership;
         member.setPhase(Phase.RUNNING);
         member.podActionAt = ModelMember.NEVER;
         member.setMode(Mode.SERVING, 0);
@@ -163,11 +165,21 @@ public final class PodLifecycle {
     /** Gives the pod a start permit. */
     public void permit(ModelMember member, StartPermit how, Membership membership) {
         member.permit = Optional.of(how);
+        member.backedUpPermit = member.permit;
         member.permittedMembership = how == StartPermit.BOOTSTRAP ? membership : membership.with(member.id, false);
         member.bumpResourceVersion();
         if (member.mode == Mode.WAITING) {
             member.serverActionAt = cluster.now() + 200;
         }
+        cluster.api.changed();
+    }
+
+    /** Replaces the pod by a copy from a backup: it has the same template and annotations, and a new UID. */
+    void restore(ModelMember member) {
+        stopServer(member);
+        member.frozenUntil = Math.min(member.frozenUntil, cluster.now());
+        create(member, member.template);
+        member.permit = member.backedUpPermit;
         cluster.api.changed();
     }
 
