@@ -1,5 +1,6 @@
 package dev.ensembled.kubernetes;
 
+import dev.ensembled.kubernetes.act.SpentPermits;
 import dev.ensembled.common.LogEntry;
 import dev.ensembled.common.LogKey;
 import dev.ensembled.kubernetes.act.Claims;
@@ -90,6 +91,7 @@ public final class KubernetesPlatform implements Platform, DryRun {
     private final RecentWrites writes;
     private final Disruptions disruptions;
     private final KubernetesSteps steps;
+    private final SpentPermits permits;
 
     /**
      * Creates a platform.
@@ -115,6 +117,7 @@ public final class KubernetesPlatform implements Platform, DryRun {
         this.shapes = new CurrentShapes(fresh, claims, secrets);
         this.conflict = new DriftConflict(clock);
         this.disruptions = new Disruptions(client, writes);
+        this.permits = new SpentPermits(client, writes, clock);
         this.steps = new KubernetesSteps(client, administration, shapes, writes, conflict);
     }
 
@@ -163,6 +166,11 @@ public final class KubernetesPlatform implements Platform, DryRun {
     @Override
     public Outcome act(Desired desired, Step.OfPlatform step) {
         return ApiFailure.calling(step.describe(), () -> steps.take(desired, step));
+    }
+
+    @Override
+    public void removePermit(Desired desired, Instance instance) {
+        permits.remove(ObjectNames.of(desired), instance);
     }
 
     @Override

@@ -34,6 +34,7 @@ public final class MemberSketch {
     private Optional<Long> configVersion = Optional.empty();
     private Disk disk = Disk.FINE;
     private Optional<StartPermit> permit = Optional.empty();
+    private boolean copiedPermit;
     private Optional<Long> moved = Optional.empty();
     private Optional<Integer> fullness = Optional.empty();
     private String message = "";
@@ -256,6 +257,12 @@ public final class MemberSketch {
         return this;
     }
 
+    /** Its pod was re-created with the start permit of another one. */
+    public MemberSketch withCopiedPermit() {
+        copiedPermit = true;
+        return this;
+    }
+
     public MemberSketch withoutAddress() {
         reachable = false;
         return this;
@@ -325,6 +332,7 @@ public final class MemberSketch {
                 .location(Optional.of("node-" + id))
                 .disk(disk)
                 .permit(permit)
+                .carriesPermit(copiedPermit || permit.isPresent())
                 .moved(moved)
                 .fullness(fullness)
                 .build();

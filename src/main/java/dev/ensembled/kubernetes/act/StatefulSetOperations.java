@@ -41,6 +41,7 @@ public record StatefulSetOperations(KubernetesClient client, RecentWrites writes
         ObjectNames names = ObjectNames.of(desired);
         String text = StartPermitText.text(
                 step.permit(),
+                step.instance().uid(),
                 step.member(),
                 step.membership(),
                 names::endpoint,

@@ -1,5 +1,6 @@
 package dev.ensembled.kubernetes.data;
 
+import io.fabric8.kubernetes.api.model.EnvVar;
 import dev.ensembled.backup.CopyScript;
 import dev.ensembled.backup.Snapshot;
 import dev.ensembled.kubernetes.observe.PodPhase;
@@ -43,6 +44,12 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set) {
 
     /** The variable with the script that fills the volumes of a server. */
     private static final String FILL = "ENSEMBLED_FILL";
+
+    /**
+     * Takes the place of the UID in the start permits of these pods, which are written before there is one. A copy of such a pod does no
+     * harm: one kind has no volume of a server, and the other does nothing by itself.
+     */
+    private static final String NO_SERVER = "data";
 
     private static final String NODE_DISK = "ephemeral-storage";
     private static final String LOOPBACK = "127.0.0.1";
@@ -175,7 +182,7 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set) {
     }
 
     private String permit(StartPermit how, int member, Membership membership) {
-        return StartPermitText.text(how, member, membership, this::endpoint, Optional.empty());
+        return StartPermitText.text(how, NO_SERVER, member, membership, this::endpoint, Optional.empty());
     }
 
     /** The server that receives the data connects to the others, and is reached by its own pod only. */
@@ -208,6 +215,8 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set) {
                 .withReadinessProbe(null)
                 .withLivenessProbe(null)
                 .withLifecycle(null)
+                .removeMatchingFromEnv(variable -> variable.getName().equals(StartPermitText.POD_UID))
+                .addToEnv(new EnvVar(StartPermitText.POD_UID, NO_SERVER, null))
                 .build();
         return new PodBuilder()
                 .withMetadata(template.getMetadata())

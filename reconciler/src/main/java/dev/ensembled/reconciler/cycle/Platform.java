@@ -1,5 +1,6 @@
 package dev.ensembled.reconciler.cycle;
 
+import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.rollout.Step;
@@ -40,4 +41,10 @@ public interface Platform {
      * @throws RetryLaterException if the platform cannot be reached; it is then unknown whether the step was taken
      */
     Outcome act(Desired desired, Step.OfPlatform step);
+
+    /**
+     * Removes the start permit that an instance {@linkplain Instance#carriesPermit carries}, if the instance still is as it was observed.
+     * No server notices that and nothing waits for it, so it is no step, and a failure is only logged: a later cycle asks again.
+     */
+    default void removePermit(Desired desired, Instance instance) {}
 }

@@ -1,5 +1,6 @@
 package dev.ensembled.reconciler.cycle;
 
+import dev.ensembled.reconciler.rollout.StartPermits;
 import dev.ensembled.reconciler.accept.SourceState;
 import dev.ensembled.reconciler.cycle.Platform.ReadMode;
 import dev.ensembled.reconciler.desired.Desired;
@@ -29,6 +30,7 @@ import java.util.Optional;
  *   <li>Report before a disruptive step, so that what each server had acknowledged is recorded before it stops.
  *   <li>Act: at most one step.
  *   <li>Report what was decided, and the outcome of the step; record the step in the history.
+ *   <li>Remove start permits that must not be used any more.
  * </ol>
  *
  * <p>Only the reported status is carried from one cycle to the next, so the daemon may be ended at any moment, and another
@@ -192,7 +194,7 @@ public final class ReconcileCycle {
     private Result run(StoredEnsemble accepted) {
         Desired desired = Desired.of(accepted);
         Observation view = observe(accepted, desired);
-        return view.decision()
+        Result result = view.decision()
                 .act()
                 .map(act -> act(accepted, desired, view.observed(), act))
                 .orElseGet(() -> {
@@ -200,6 +202,8 @@ public final class ReconcileCycle {
                     EnsembleStatus status = reporter.report(accepted, desired, view.observed(), view.decision());
                     return recorded(accepted.with(status), view.decision(), backup, view.observed());
                 });
+        StartPermits.spent(view.observed()).forEach(instance -> platform.removePermit(desired, instance));
+        return result;
     }
 
     /** Begins the backup that is due. The servers stay as they are meanwhile, so this is no step of the rollout. */

@@ -1,5 +1,6 @@
 package dev.ensembled.reconciler.desired;
 
+import io.fabric8.kubernetes.api.model.EnvVarBuilder;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -150,7 +151,7 @@ record PodTemplate(Desired desired, ServerFiles files, Shape shape) {
 
     private List<EnvVar> environment() {
         List<EnvVar> variables = new ArrayList<>(
-                List.of(env(FLAGS, memory().flags()), env(IDENTITY, desired.id().toString())));
+                List.of(env(FLAGS, memory().flags()), env(IDENTITY, desired.id().toString()), podUid()));
         String log = PodVolumes.logDirectory(names());
         if (!log.equals(PodVolumes.LOG_DIRECTORY)) {
             variables.add(env("ENSEMBLED_DATALOG", log));
@@ -239,6 +240,17 @@ record PodTemplate(Desired desired, ServerFiles files, Shape shape) {
         return new ContainerPortBuilder()
                 .withName(name)
                 .withContainerPort(number)
+                .build();
+    }
+
+    private static EnvVar podUid() {
+        return new EnvVarBuilder()
+                .withName(StartPermitText.POD_UID)
+                .withNewValueFrom()
+                .withNewFieldRef()
+                .withFieldPath("metadata.uid")
+                .endFieldRef()
+                .endValueFrom()
                 .build();
     }
 

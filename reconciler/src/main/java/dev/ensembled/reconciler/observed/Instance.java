@@ -24,10 +24,12 @@ import java.util.Optional;
  * @param location the node on which it is; empty if none
  * @param zone of that node; empty if it is not known
  * @param disk the disk state that its start script reports
- * @param permit the start permit, for a server without data of its own; empty if it has none
+ * @param permit the start permit that was given to this instance, for a server without data of its own; empty if it has none
  * @param moved how many bytes its server has read, received and written since it was started; reported only while the
  *     server does not serve and still moves data, and only where the platform can report it
  * @param fullness how full the fullest of its volumes is, in percent; reported only while that is much
+ * @param carriesPermit whether its metadata contains a start permit, which a backup would copy: its own, or one that was
+ *     given to another instance
  */
 public record Instance(
         String name,
@@ -47,7 +49,8 @@ public record Instance(
         Disk disk,
         Optional<StartPermit> permit,
         Optional<Long> moved,
-        Optional<Integer> fullness) {
+        Optional<Integer> fullness,
+        boolean carriesPermit) {
 
     public Instance {
         aspects = Map.copyOf(aspects);
@@ -164,6 +167,7 @@ public record Instance(
         private Optional<StartPermit> permit = Optional.empty();
         private Optional<Long> moved = Optional.empty();
         private Optional<Integer> fullness = Optional.empty();
+        private boolean carriesPermit = false;
 
         private Builder(String name, String uid, Instant created) {
             this.name = name;
@@ -189,6 +193,7 @@ public record Instance(
             permit = instance.permit;
             moved = instance.moved;
             fullness = instance.fullness;
+            carriesPermit = instance.carriesPermit;
         }
 
         public Builder name(String value) {
@@ -270,10 +275,15 @@ public record Instance(
             return this;
         }
 
+        public Builder carriesPermit(boolean value) {
+            carriesPermit = value;
+            return this;
+        }
+
         public Instance build() {
             return new Instance(
                     name, uid, version, revision, aspects, phase, problem, reason, message, ready, since, created,
-                    location, zone, disk, permit, moved, fullness);
+                    location, zone, disk, permit, moved, fullness, carriesPermit);
         }
     }
 }

@@ -1,5 +1,7 @@
 package dev.ensembled.reconciler.rollout;
 
+import dev.ensembled.reconciler.observed.Server;
+import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Instance.Disk;
 import dev.ensembled.reconciler.observed.Instance.Phase;
@@ -16,8 +18,9 @@ import java.util.Optional;
  * Which servers may start without data of their own (docs/invariants.md, rule 10). A bootstrap member may, as long as
  * no server of the ensemble has ever served; a server that is wanted and is not in the membership may, as a learner. A
  * member of the membership may not: it has to be removed first, since the others count on what it has acknowledged.
+ * A permit holds for one instance, once (rule 15).
  */
-final class StartPermits {
+public final class StartPermits {
     /**
      * An instance that has a start permit, and after this time still refuses its disk, will not start; before, its
      * start script may not have seen the permit yet.
@@ -63,6 +66,29 @@ final class StartPermits {
                 .filter(member -> first.has(member.id()))
                 .flatMap(member -> permit(situation, member, StartPermit.RESTORE, first).stream())
                 .findFirst();
+    }
+
+    /**
+     * Returns the instances that carry a permit which must not be used any more: their own has done its work, or they have that of another
+     * instance. Backups copy permits, and the start script of older revisions takes any permit that it finds.
+     */
+    public static List<Instance> spent(Observed observed) {
+        Optional<Membership> committed = Membership.newest(observed.members().stream().map(Member::server));
+        return observed.members().stream()
+                .flatMap(member -> member.instance()
+                        .filter(Instance::carriesPermit)
+                        .filter(instance -> instance.permit().isEmpty() || startsByItself(member, committed))
+                        .stream())
+                .toList();
+    }
+
+    /** A learner needs its permit at each start, until it has seen the membership that lists it. */
+    private static boolean startsByItself(Member member, Optional<Membership> committed) {
+        return member.server()
+                .serving()
+                .map(Server.Serving::membership)
+                .filter(own -> own.has(member.id()) && own.version() == committed.orElseThrow().version())
+                .isPresent();
     }
 
     static boolean isRestored(Instance instance) {

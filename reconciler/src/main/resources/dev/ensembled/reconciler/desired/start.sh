@@ -6,7 +6,8 @@
 #   bootstrap  start with an empty database, together with the other bootstrap members
 #   join       put the data on the disk aside, and sync with the leader
 #   restore    take the data on the disk, which was restored from the ensemble that is named after this word
-# The start permit is an annotation of the pod; its first line is one of these words, the others are the membership.
+# The start permit is an annotation of the pod. Its first line is one of these words, then follows the membership, and a comment
+# with the UID of the pod: backup tools re-create pods with their annotations, and a permit must not hold for the copy.
 set -euo pipefail
 
 readonly given=${ENSEMBLED_CONFIG:-/ensembled}
@@ -23,10 +24,11 @@ readonly last_words=${ENSEMBLED_LAST_WORDS:-/dev/termination-log}
 readonly wait_seconds=${ENSEMBLED_WAIT_SECONDS:-10}
 readonly first_id=${ENSEMBLED_FIRST_ID:-1}
 readonly ensemble=${ENSEMBLED_ENSEMBLE:?the ensemble that this server belongs to}
+readonly pod=${ENSEMBLED_POD_UID:?the UID of this pod}
 readonly home=$data/ensembled
 readonly unreadable=$home/unreadable
-# Kept for as long as the pod exists, so not on the volume.
-readonly used=$conf/ensembled-start-permit-used
+# Kept for as long as the pod exists, so not on the volume. Backup tools may restore this directory into another pod, too.
+readonly used=$conf/ensembled-start-permit-used-$pod
 
 # Exit codes, which ensembled reads.
 readonly BLANK=81 FOREIGN=82 CORRUPT=83
@@ -58,9 +60,11 @@ who_am_i() {
     id=$((10#$ordinal + first_id))
 }
 
+has_permit() { grep -qsxF "# pod $pod" "$permit"; }
+
 permitted_to() {
     local how=
-    if [ -s "$permit" ]; then read -r how <"$permit" || true; fi
+    if has_permit; then read -r how <"$permit" || true; fi
     [ "$how" = "$1" ]
 }
 
@@ -110,7 +114,7 @@ await_permit_to_join() {
 # Only for a volume of the ensemble that the permit names.
 newly_permitted_to_restore() {
     local how='' former=''
-    if [ -e "$used" ] || [ ! -s "$permit" ] || [ ! -s "$home/ensemble" ]; then return 1; fi
+    if [ -e "$used" ] || ! has_permit || [ ! -s "$home/ensemble" ]; then return 1; fi
     read -r how former <"$permit" || true
     [ "$how" = restore ] && [ "$former" = "$(tr -d '[:space:]' <"$home/ensemble")" ] &&
         [ "$(tr -d '[:space:]' <"$data/myid")" = "$id" ] && has_data

@@ -17,7 +17,6 @@ import org.junit.jupiter.params.provider.CsvFileSource;
 
 /** The decision table of a start, checked with the real script. */
 class StartDecisionsTest extends StartScriptFixture {
-    private static final String USED = "conf/ensembled-start-permit-used";
     private static final String SEED = "data/ensembled/zoo.cfg.dynamic";
     private static final String SNAPSHOT = "version-2/snapshot.0";
     private static final String CONTENT = "a snapshot";

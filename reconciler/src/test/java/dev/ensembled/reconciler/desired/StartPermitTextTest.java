@@ -16,37 +16,50 @@ class StartPermitTextTest {
 
     @Test
     void bootstrapMemberStartsWithTheBootstrapMembership() {
-        assertThat(StartPermitText.text(StartPermit.BOOTSTRAP, 2, TWO, NAMES::endpoint, Optional.empty()))
+        assertThat(StartPermitText.text(StartPermit.BOOTSTRAP, "uid-1", 2, TWO, NAMES::endpoint, Optional.empty()))
                 .isEqualTo(
                         """
                         bootstrap
                         server.1=kafka-0.kafka-headless.streaming.svc:2888:3888:participant;0.0.0.0:2181
                         server.2=kafka-1.kafka-headless.streaming.svc:2888:3888:participant;0.0.0.0:2181
+                        # pod uid-1
                         """);
     }
 
     @Test
     void joiningMemberStartsAsObserverOfTheCommittedMembership() {
-        assertThat(StartPermitText.text(StartPermit.JOIN, 3, TWO, NAMES::endpoint, Optional.empty()))
+        assertThat(StartPermitText.text(StartPermit.JOIN, "uid-1", 3, TWO, NAMES::endpoint, Optional.empty()))
                 .isEqualTo(
                         """
                         join
                         server.1=kafka-0.kafka-headless.streaming.svc:2888:3888:participant;0.0.0.0:2181
                         server.2=kafka-1.kafka-headless.streaming.svc:2888:3888:participant;0.0.0.0:2181
                         server.3=kafka-2.kafka-headless.streaming.svc:2888:3888:observer;0.0.0.0:2181
+                        # pod uid-1
                         """);
     }
 
     @Test
     void writtenPermitIsReadAndAnyOtherTextPermitsNoStart() {
         for (StartPermit how : StartPermit.values()) {
-            assertThat(StartPermitText.of(Map.of(
-                            StartPermitText.KEY, StartPermitText.text(how, 3, TWO, NAMES::endpoint, Optional.empty()))))
+            assertThat(StartPermitText.of("uid-1", Map.of(
+                            StartPermitText.KEY, StartPermitText.text(how, "uid-1", 3, TWO, NAMES::endpoint, Optional.empty()))))
                     .contains(how);
         }
-        assertThat(StartPermitText.of(null)).isEmpty();
-        assertThat(StartPermitText.of(Map.of())).isEmpty();
-        assertThat(StartPermitText.of(Map.of(StartPermitText.KEY, "maybe\nserver.1=x")))
+        assertThat(StartPermitText.of("uid-1", null)).isEmpty();
+        assertThat(StartPermitText.of("uid-1", Map.of())).isEmpty();
+        assertThat(StartPermitText.of("uid-1", Map.of(StartPermitText.KEY, "maybe\nserver.1=x\n# pod uid-1\n")))
                 .isEmpty();
+    }
+
+    @Test
+    void permitOfAnotherPodOrOfNoneDoesNotCount() {
+        String copied = StartPermitText.text(StartPermit.JOIN, "uid-11", 3, TWO, NAMES::endpoint, Optional.empty());
+
+        for (String text : new String[] {copied, "join\nserver.3=c\n"}) {
+            Map<String, String> annotations = Map.of(StartPermitText.KEY, text);
+            assertThat(StartPermitText.of("uid-1", annotations)).isEmpty();
+            assertThat(StartPermitText.isIn(annotations)).isTrue();
+        }
     }
 }

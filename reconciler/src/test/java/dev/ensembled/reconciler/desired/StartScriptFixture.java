@@ -25,6 +25,10 @@ abstract class StartScriptFixture {
     Path directory;
 
     static final String ENSEMBLE = "streaming/kafka";
+    static final String POD = "0b7c1d52-uid";
+    static final String USED = "conf/ensembled-start-permit-used-" + POD;
+    /** The last line of a permit for this pod, which stays in the membership as a comment. */
+    static final String FOR_POD = "# pod " + POD + "\n";
 
     Process process;
     int waitSeconds;
@@ -74,7 +78,11 @@ abstract class StartScriptFixture {
     }
 
     void permit(String... lines) throws IOException {
-        write("start-permit/start-permit.new", String.join("\n", lines) + "\n");
+        annotate(String.join("\n", lines) + "\n" + FOR_POD);
+    }
+
+    void annotate(String permit) throws IOException {
+        write("start-permit/start-permit.new", permit);
         Files.move(
                 directory.resolve("start-permit/start-permit.new"),
                 directory.resolve("start-permit/start-permit"),
@@ -111,6 +119,7 @@ abstract class StartScriptFixture {
         environment.put("PATH", at("bin") + ":" + System.getenv("PATH"));
         environment.put("HOSTNAME", host);
         environment.put("ENSEMBLED_ENSEMBLE", ENSEMBLE);
+        environment.put(StartPermitText.POD_UID, POD);
         environment.put("ENSEMBLED_WAIT_SECONDS", String.valueOf(waitSeconds));
         environment.put("ENSEMBLED_TELL_SECONDS", "0.1");
         environment.put("ENSEMBLED_LAST_WORDS", at("last-words"));

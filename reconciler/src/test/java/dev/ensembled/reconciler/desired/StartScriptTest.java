@@ -31,7 +31,7 @@ class StartScriptTest extends StartScriptFixture {
         assertThat(directory.resolve("datalog/initialize")).exists();
         assertThat(read("data/ensembled/zoo.cfg"))
                 .isEqualTo("dataDir=/data\ndynamicConfigFile=" + at("data/ensembled/zoo.cfg.dynamic") + "\n");
-        assertThat(read("data/ensembled/zoo.cfg.dynamic")).isEqualTo("server.2=b\nserver.3=c\n");
+        assertThat(read("data/ensembled/zoo.cfg.dynamic")).isEqualTo("server.2=b\nserver.3=c\n" + FOR_POD);
         assertThat(read("conf/logback.xml")).isEqualTo("<configuration/>\n");
         assertThat(read("arguments")).isEqualTo("start-foreground " + at("data/ensembled/zoo.cfg") + "\n");
     }
@@ -45,6 +45,47 @@ class StartScriptTest extends StartScriptFixture {
         assertThat(directory.resolve("data/myid")).doesNotExist();
     }
 
+    @ParameterizedTest
+    @CsvSource({"bootstrap, '# pod another'", "join, '# pod another'", "bootstrap, ''", "join, ''", "join, '# pod " + POD + "2'"})
+    void copiedPermitStartsNoBlankServer(String how, String holder) throws Exception {
+        annotate(how + "\nserver.3=c\n" + holder + "\n");
+
+        assertThat(Disk.ofExitCode(run("kafka-2"))).isEqualTo(Disk.BLANK);
+
+        assertThat(directory.resolve("datalog/initialize")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'# pod another'", "''"})
+    void copiedPermitToJoinLeavesGoodDataInPlace(String holder) throws Exception {
+        haveData("kept");
+        write("data/ensembled/zoo.cfg.dynamic.100000000", "server.3=c\n");
+        annotate("join\nserver.3=c:observer\n" + holder + "\n");
+
+        assertThat(run("kafka-2")).isEqualTo(7);
+
+        assertThat(read("data/version-2/snapshot.0")).isEqualTo("kept");
+        assertThat(read("data/ensembled/zoo.cfg")).contains("zoo.cfg.dynamic.100000000");
+    }
+
+    @Test
+    void copiedPermitTakesNoDataOfAnotherEnsemble() throws Exception {
+        haveData("restored");
+        write("data/myid", "3\n");
+        write("data/ensembled/ensemble", "former/kafka\n");
+        annotate("restore former/kafka\nserver.3=c\n# pod another\n");
+
+        assertThat(Disk.ofExitCode(run("kafka-2"))).isEqualTo(Disk.FOREIGN);
+    }
+
+    @Test
+    void podWithTheRestoredScratchSpaceOfAnotherCanUseItsOwnPermit() throws Exception {
+        write("conf/ensembled-start-permit-used-another", "own\n");
+        permit("bootstrap", "server.3=c");
+
+        assertThat(run("kafka-2")).isEqualTo(7);
+    }
+
     @Test
     void blankServerStartsWhenItsPermitArrives() throws Exception {
         waitSeconds = 20;
@@ -54,7 +95,7 @@ class StartScriptTest extends StartScriptFixture {
         permit("join", "server.1=a", "server.3=c:observer");
 
         assertThat(end()).isEqualTo(7);
-        assertThat(read("data/ensembled/zoo.cfg.dynamic")).isEqualTo("server.1=a\nserver.3=c:observer\n");
+        assertThat(read("data/ensembled/zoo.cfg.dynamic")).isEqualTo("server.1=a\nserver.3=c:observer\n" + FOR_POD);
         assertThat(directory.resolve("datalog/initialize")).doesNotExist();
     }
 
@@ -78,7 +119,7 @@ class StartScriptTest extends StartScriptFixture {
 
         assertThat(read("data/version-2/snapshot.0")).isEqualTo("kept");
         assertThat(read("data/ensembled/ensemble")).isEqualTo(ENSEMBLE + "\n");
-        assertThat(read("data/ensembled/zoo.cfg.dynamic")).isEqualTo("server.1=a\nserver.3=c\n");
+        assertThat(read("data/ensembled/zoo.cfg.dynamic")).isEqualTo("server.1=a\nserver.3=c\n" + FOR_POD);
         // From then on, the membership that the server has seen counts.
         write("data/ensembled/zoo.cfg.dynamic.100000000", "server.3=later\n");
         run("kafka-2");
@@ -112,7 +153,7 @@ class StartScriptTest extends StartScriptFixture {
         assertThat(read("data/version-2/snapshot.0")).isEqualTo("restored");
         assertThat(read("data/ensembled/ensemble")).isEqualTo(ENSEMBLE + "\n");
         assertThat(read("data/ensembled/zoo.cfg")).contains(at("data/ensembled/zoo.cfg.dynamic") + "\n");
-        assertThat(read("data/ensembled/zoo.cfg.dynamic")).isEqualTo("server.3=c\n");
+        assertThat(read("data/ensembled/zoo.cfg.dynamic")).isEqualTo("server.3=c\n" + FOR_POD);
     }
 
     @Test
@@ -206,7 +247,7 @@ class StartScriptTest extends StartScriptFixture {
         assertThat(read("datalog/aside/version-2/log.1")).isEqualTo("old log");
         assertThat(directory.resolve("data/ensembled/zoo.cfg.dynamic.100000000"))
                 .doesNotExist();
-        assertThat(read("data/ensembled/zoo.cfg.dynamic")).isEqualTo("server.1=a\nserver.3=c:observer\n");
+        assertThat(read("data/ensembled/zoo.cfg.dynamic")).isEqualTo("server.1=a\nserver.3=c:observer\n" + FOR_POD);
     }
 
     @Test
@@ -216,7 +257,7 @@ class StartScriptTest extends StartScriptFixture {
         run("kafka-2");
         Files.createDirectories(directory.resolve("data/version-2"));
         write("data/version-2/currentEpoch", "1");
-        Files.delete(directory.resolve("conf/ensembled-start-permit-used"));
+        Files.delete(directory.resolve(USED));
 
         run("kafka-2");
 
@@ -435,7 +476,7 @@ class StartScriptTest extends StartScriptFixture {
                 + at("logs/troubles.log") + "; exit 1");
         assertThat(Disk.ofExitCode(run("kafka-2"))).isEqualTo(Disk.CORRUPT);
         server("exit 7");
-        Files.delete(directory.resolve("conf/ensembled-start-permit-used"));
+        Files.delete(directory.resolve(USED));
         Files.delete(directory.resolve("logs/troubles.log"));
     }
 

@@ -152,8 +152,19 @@ final class ModelPlatform implements Platform, SanityTest {
             return new Outcome.Stale("the pod has changed");
         }
         cluster.trace("ensembled permits member " + member.id + " to start: " + step.permit());
-        cluster.pods.permit(member, step.permit(), step.membership());
+        String uid = mutation.equals(Mutation.PERMITS_FOR_ANY_POD) ? ModelMember.ANY_POD : member.uid();
+        cluster.pods.permit(member, uid, step.permit(), step.membership());
         return new Outcome.Applied();
+    }
+
+    @Override
+    public void removePermit(Desired desired, Instance instance) {
+        for (ModelMember member : cluster.members) {
+            if (isSame(member, instance) && !mutation.equals(Mutation.PERMITS_STAY)) {
+                cluster.trace("ensembled removes the start permit of member " + member.id);
+                cluster.pods.removePermit(member);
+            }
+        }
     }
 
     private Outcome reconfigure(Step.Reconfigure step) {

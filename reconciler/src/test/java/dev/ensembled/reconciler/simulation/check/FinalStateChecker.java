@@ -34,10 +34,18 @@ public final class FinalStateChecker {
         Decision decision =
                 last.orElseThrow(() -> new InvariantViolation("the daemon made no decision after the last event"));
         boolean explained = decision instanceof Decision.Done ? isConverged() : isExpected(decision);
+        // The last cycle may have read caches that are behind.
+        if (decision.isDone() && !history.has(EventType.LAG_CACHES) && any(this::servesWithPermit)) {
+            throw new InvariantViolation("a member keeps its start permit, which a backup would copy");
+        }
         if (!explained) {
             throw new InvariantViolation(
                     "the final decision is not explained by the state of the cluster: " + decision);
         }
+    }
+
+    private boolean servesWithPermit(ModelMember member) {
+        return member.serves(cluster.now()) && cluster.log.committed().has(member.id) && member.permit.isPresent();
     }
 
     private boolean isConverged() {

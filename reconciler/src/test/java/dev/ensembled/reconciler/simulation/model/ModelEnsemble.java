@@ -41,7 +41,7 @@ final class ModelEnsemble implements EnsembleUnderTest {
         if (!await(() -> cluster.member(id).mode == Mode.WAITING)) {
             throw new IllegalStateException("the start script of server " + id + " does not wait for a permit");
         }
-        cluster.pods.permit(cluster.member(id), how, membership);
+        cluster.pods.permit(cluster.member(id), cluster.member(id).uid(), how, membership);
         cluster.runDueActions();
     }
 

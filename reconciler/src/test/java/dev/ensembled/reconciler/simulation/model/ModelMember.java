@@ -13,6 +13,7 @@ import java.util.Set;
 /** One member: its pod as the API server reports it, and the true state of its server. Times are in ms. */
 public final class ModelMember {
     public static final long NEVER = Long.MAX_VALUE;
+    public static final String ANY_POD = "";
 
     /** The state of the server process. */
     public enum Mode {
@@ -41,6 +42,9 @@ public final class ModelMember {
     long probeActionAt = NEVER;
     public Instance.Disk reportedDisk = Instance.Disk.FINE;
     public Optional<StartPermit> permit = Optional.empty();
+    /** The pod that the permit names; {@link #ANY_POD} if it names none. */
+    String permitFor = ANY_POD;
+
     Membership permittedMembership = Disk.NO_MEMBERS;
     boolean permitUsed;
     /** The last start permit of any pod of this member, which a backup of the namespace may contain. */
@@ -88,7 +92,11 @@ public final class ModelMember {
     }
 
     boolean hasPermit(StartPermit how) {
-        return permit.filter(how::equals).isPresent();
+        return validPermit().filter(how::equals).isPresent();
+    }
+
+    private Optional<StartPermit> validPermit() {
+        return permit.filter(given -> permitFor.equals(uid()) || permitFor.equals(ANY_POD));
     }
 
     boolean hasUnusedPermit(StartPermit how) {
@@ -236,7 +244,8 @@ public final class ModelMember {
                     .reason(reason())
                     .ready(ready, Instant.ofEpochMilli(readySince))
                     .disk(reportedDisk)
-                    .permit(permit)
+                    .permit(validPermit())
+                    .carriesPermit(permit.isPresent())
                     .build());
         }
         return exists ? cachedInstance : Optional.empty();

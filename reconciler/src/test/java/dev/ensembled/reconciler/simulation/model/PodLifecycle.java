@@ -28,6 +28,7 @@ public final class PodLifecycle {
         member.disk.writeMembership(membership);
         member.disk.hasVoted = true;
         member.backedUpPermit = Optional.of(StartPermit.BOOTSTRAP);
+        member.permitFor = member.uid();
         member.permittedMembership = membership;
         member.setPhase(Phase.RUNNING);
         member.podActionAt = ModelMember.NEVER;
@@ -162,8 +163,9 @@ public final class PodLifecycle {
         cluster.api.changed();
     }
 
-    /** Gives the pod a start permit. */
-    public void permit(ModelMember member, StartPermit how, Membership membership) {
+    /** Gives the pod a start permit, which names the pod with this UID. */
+    public void permit(ModelMember member, String uid, StartPermit how, Membership membership) {
+        member.permitFor = uid;
         member.permit = Optional.of(how);
         member.backedUpPermit = member.permit;
         member.permittedMembership = how == StartPermit.BOOTSTRAP ? membership : membership.with(member.id, false);
@@ -171,6 +173,12 @@ public final class PodLifecycle {
         if (member.mode == Mode.WAITING) {
             member.serverActionAt = cluster.now() + 200;
         }
+        cluster.api.changed();
+    }
+
+    public void removePermit(ModelMember member) {
+        member.permit = Optional.empty();
+        member.bumpResourceVersion();
         cluster.api.changed();
     }
 

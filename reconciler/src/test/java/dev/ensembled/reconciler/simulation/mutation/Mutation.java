@@ -33,6 +33,12 @@ import java.util.stream.Collectors;
 public record Mutation(String name, Decider decider, Acceptor acceptor, boolean cachedOnly, Forecaster forecaster) {
     public static final Mutation NONE = ofDecision("none", Rollout::next);
 
+    /** The platform writes start permits that name no pod. */
+    public static final Mutation PERMITS_FOR_ANY_POD = ofDecision("without the pod's UID in a start permit", Rollout::next);
+
+    /** The platform does not remove start permits. */
+    public static final Mutation PERMITS_STAY = ofDecision("without removal of spent start permits", Rollout::next);
+
     /** Makes the forecast of a push, as {@link Forecast#of} does. */
     @FunctionalInterface
     public interface Forecaster {

@@ -16,7 +16,7 @@ public final class Mutations {
                         StepMutations.all(),
                         SourceMutations.all(),
                         ForecastMutations.all(),
-                        List.of(Mutation.withoutFreshObservation()))
+                        List.of(Mutation.withoutFreshObservation(), Mutation.PERMITS_FOR_ANY_POD, Mutation.PERMITS_STAY))
                 .flatMap(List::stream);
     }
 
