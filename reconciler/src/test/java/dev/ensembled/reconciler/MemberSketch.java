@@ -35,6 +35,7 @@ public final class MemberSketch {
     private Disk disk = Disk.FINE;
     private Optional<StartPermit> permit = Optional.empty();
     private boolean copiedPermit;
+    private Optional<String> image = Optional.empty();
     private Optional<Long> moved = Optional.empty();
     private Optional<Integer> fullness = Optional.empty();
     private String message = "";
@@ -263,6 +264,11 @@ public final class MemberSketch {
         return this;
     }
 
+    public MemberSketch image(String reference) {
+        image = Optional.of(reference);
+        return this;
+    }
+
     public MemberSketch withoutAddress() {
         reachable = false;
         return this;
@@ -332,6 +338,7 @@ public final class MemberSketch {
                 .location(Optional.of("node-" + id))
                 .disk(disk)
                 .permit(permit)
+                .image(image)
                 .carriesPermit(copiedPermit || permit.isPresent())
                 .moved(moved)
                 .fullness(fullness)

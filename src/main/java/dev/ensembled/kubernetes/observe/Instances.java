@@ -43,6 +43,7 @@ final class Instances {
         return Instance.builder(pod.getMetadata().getName(), pod.getMetadata().getUid(), created)
                 .version(pod.getMetadata().getResourceVersion())
                 .revision(edited.isPresent() ? revision + "+edited" : revision, aspects)
+                .image(image(pod))
                 .phase(phase.phase())
                 .problem(phase.problem())
                 .reason(phase.reason())
@@ -62,6 +63,16 @@ final class Instances {
                 .permit(StartPermitText.of(pod.getMetadata().getUid(), pod.getMetadata().getAnnotations()))
                 .carriesPermit(StartPermitText.isIn(pod.getMetadata().getAnnotations()))
                 .build();
+    }
+
+    /** In the pods of a former owner, the container of the server may have another name. */
+    private static Optional<String> image(Pod pod) {
+        List<Container> containers = pod.getSpec().getContainers();
+        return containers.stream()
+                .filter(container -> container.getName().equals(PodPhase.SERVER))
+                .findFirst()
+                .or(() -> containers.stream().findFirst())
+                .map(Container::getImage);
     }
 
     /**

@@ -30,6 +30,7 @@ import java.util.Optional;
  * @param fullness how full the fullest of its volumes is, in percent; reported only while that is much
  * @param carriesPermit whether its metadata contains a start permit, which a backup would copy: its own, or one that was
  *     given to another instance
+ * @param image of its server, as the platform names it; empty where the platform runs no images
  */
 public record Instance(
         String name,
@@ -50,7 +51,8 @@ public record Instance(
         Optional<StartPermit> permit,
         Optional<Long> moved,
         Optional<Integer> fullness,
-        boolean carriesPermit) {
+        boolean carriesPermit,
+        Optional<String> image) {
 
     public Instance {
         aspects = Map.copyOf(aspects);
@@ -168,6 +170,7 @@ public record Instance(
         private Optional<Long> moved = Optional.empty();
         private Optional<Integer> fullness = Optional.empty();
         private boolean carriesPermit = false;
+        private Optional<String> image = Optional.empty();
 
         private Builder(String name, String uid, Instant created) {
             this.name = name;
@@ -194,6 +197,7 @@ public record Instance(
             moved = instance.moved;
             fullness = instance.fullness;
             carriesPermit = instance.carriesPermit;
+            image = instance.image;
         }
 
         public Builder name(String value) {
@@ -280,10 +284,15 @@ public record Instance(
             return this;
         }
 
+        public Builder image(Optional<String> value) {
+            image = value;
+            return this;
+        }
+
         public Instance build() {
             return new Instance(
                     name, uid, version, revision, aspects, phase, problem, reason, message, ready, since, created,
-                    location, zone, disk, permit, moved, fullness, carriesPermit);
+                    location, zone, disk, permit, moved, fullness, carriesPermit, image);
         }
     }
 }

@@ -1,5 +1,11 @@
 package dev.ensembled.reconciler.rollout;
 
+import dev.ensembled.reconciler.plan.RestartReason;
+import dev.ensembled.reconciler.desired.CanonicalJson;
+import java.util.stream.Collectors;
+import java.util.Map;
+import dev.ensembled.reconciler.spec.model.ImageTag;
+import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Member.HostPort;
@@ -28,11 +34,46 @@ public final class Upgrade {
 
     private Upgrade() {}
 
+    /** Why the wanted version or image is refused. */
+    static Optional<String> refusal(Situation situation) {
+        return downgrade(situation).or(() -> imageOfAnotherVersion(situation));
+    }
+
     /**
-     * Why the wanted version is refused. While some server has never run the newer version, a revert brings the
+     * All rules for upgrades go by {@code spec.version}, so a server that is restarted with an image of another version would bypass
+     * them. An image that all servers have already changes nothing, and neither does one whose tag a server has shown to be wrong.
+     */
+    private static Optional<String> imageOfAnotherVersion(Situation situation) {
+        EnsembleSpec spec = situation.desired().spec();
+        ImageTag tag = ImageTag.of(spec.image());
+        if (!tag.contradicts(spec.version())) {
+            return Optional.empty();
+        }
+        Map<Boolean, List<Member>> byImage = situation.observed().members().stream()
+                .filter(member -> member.instance().flatMap(Instance::image).isPresent())
+                .collect(Collectors.partitioningBy(member -> hasImage(member.instance().orElseThrow(), spec.image())));
+        boolean tagIsWrong = byImage.get(true).stream()
+                .flatMap(member -> member.server().serving().stream())
+                .anyMatch(serving -> runs(serving, spec.version()));
+        return byImage.get(false).isEmpty() || tagIsWrong
+                ? Optional.empty()
+                : Optional.of("spec.image has the tag " + tag.text() + ", and spec.version is " + spec.version()
+                        + ". The rules for upgrades go by spec.version, so no server is restarted with this image: set"
+                        + " spec.version to the ZooKeeper version of the image, or choose an image of " + spec.version()
+                        + ". If the tag is not a ZooKeeper version, name the image by its digest alone");
+    }
+
+    /** The registry does not matter, and admission may have replaced the tag by a digest when the pod was created. */
+    private static boolean hasImage(Instance instance, String image) {
+        return instance.image().map(ImageTag::of).equals(Optional.of(ImageTag.of(image)))
+                || CanonicalJson.digest(image).equals(instance.aspects().get(RestartReason.IMAGE_CHANGED.aspect()));
+    }
+
+    /**
+     * While some server has never run the newer version, a revert brings the
      * ensemble back; after that, the older version may be unable to read what the newer one has written.
      */
-    static Optional<String> refusal(Situation situation) {
+    private static Optional<String> downgrade(Situation situation) {
         String wanted = situation.desired().spec().version();
         List<String> serving =
                 situation.serving().stream().map(Server.Serving::version).toList();

@@ -1,5 +1,7 @@
 package dev.ensembled.reconciler.rollout;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static dev.ensembled.reconciler.rollout.RolloutTest.decide;
 import static dev.ensembled.reconciler.rollout.RolloutTest.stepOf;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -48,6 +50,86 @@ class UpgradeTest {
                 .isInstanceOfSatisfying(
                         Refused.class, refused -> assertThat(refused.reason()).startsWith("every server ran 3.9.5"));
         assertThat(decide(dark.memory(Memory.NOTHING.running("3.8.6")))).isInstanceOf(Act.class);
+    }
+
+    /** Servers of version 3.9.4 in pods with one image, and a spec of that version with another image. */
+    private static Scene changingImage(String from, String to) {
+        Scene scene = running("3.9.4", "3.9.4").spec(spec -> spec.image(to));
+        for (int id = 1; id <= 3; id++) {
+            scene.member(id).image(from);
+        }
+        return scene;
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "zookeeper:3.9.5",
+                "zookeeper:3.9.5-jre-17",
+                "zookeeper:3.9.40",
+                "zookeeper:3.8",
+                "zookeeper:3.10-temurin",
+                "bitnami/zookeeper:3.9.3-debian-12-r0",
+                "registry.example.com:5000/zookeeper:v3.9.5",
+                "zookeeper:3.9.5@sha256:0123456789abcdef"
+            })
+    void imageWhoseTagNamesAnotherVersionIsRefused(String image) {
+        assertThat(decide(changingImage("zookeeper:3.9.4", image).object("StatefulSet", State.OUTDATED)))
+                .isInstanceOfSatisfying(Refused.class, refused -> assertThat(refused.reason())
+                        .contains("spec.image has the tag", "spec.version is 3.9.4"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "zookeeper:3.9.4-jre-17",
+                "zookeeper:3.9",
+                "zookeeper:3",
+                "zookeeper:latest",
+                "zookeeper:3.9.4@sha256:0123456789abcdef",
+                "zookeeper@sha256:0123456789abcdef",
+                "registry.example.com:3/zookeeper",
+                "confluentinc/cp-zookeeper:7.6.1",
+                "confluentinc/cp-zookeeper:3.3.1",
+                "example/zookeeper:3.20260301",
+                "example/zookeeper:3.9.20260301"
+            })
+    void imageWhoseTagNamesTheVersionOrNoneIsRolledOut(String image) {
+        assertThat(stepOf(changingImage("zookeeper:3.9.4", image))).isInstanceOf(Step.Restart.class);
+    }
+
+    @Test
+    void imageThatReachedOneServerReachesNoOther() {
+        Scene scene = changingImage("zookeeper:3.9.4", "zookeeper:3.9.5");
+        scene.member(2).image("zookeeper:3.9.5").version("3.9.5");
+
+        assertThat(decide(scene)).isInstanceOf(Refused.class);
+    }
+
+    @Test
+    void ensembleThatRunsAnImageWithAMisleadingTagIsStillChanged() {
+        Scene scene = changingImage("example/zookeeper:3.5.0", "mirror/zookeeper:3.5.0");
+        assertThat(stepOf(scene)).isInstanceOf(Step.Restart.class);
+
+        scene.member(3).image("example/zookeeper:3.4.0");
+        assertThat(stepOf(scene)).isInstanceOf(Step.Restart.class);
+    }
+
+    @Test
+    void imageIsOfNoConcernWhereNoneRuns() {
+        assertThat(stepOf(running("3.9.4", "3.9.4").spec(spec -> spec.image("zookeeper:3.9.5"))))
+                .isInstanceOf(Step.Restart.class);
+    }
+
+    @Test
+    void newerVersionUnderTheOldImageRestartsNoServer() {
+        Scene scene = Scene.of(3).spec(spec -> spec.version("3.9.6").image("zookeeper:3.9.5"));
+        for (int id = 1; id <= 3; id++) {
+            scene.member(id).image("zookeeper:3.9.5");
+        }
+
+        assertThat(decide(scene)).isInstanceOfSatisfying(Stalled.class, stalled -> assertThat(stalled.reason())
+                .contains("runs version 3.9.5 instead of 3.9.6", "make spec.image and spec.version agree"));
     }
 
     @Test

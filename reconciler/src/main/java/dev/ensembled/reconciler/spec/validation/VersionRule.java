@@ -5,14 +5,13 @@ import dev.ensembled.reconciler.spec.yaml.YamlNode.Mapping;
 import dev.ensembled.reconciler.spec.yaml.YamlNode.Scalar;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.regex.Matcher;
+import dev.ensembled.reconciler.spec.model.ImageTag;
 import java.util.regex.Pattern;
 
 /** The version of ZooKeeper is supported, and the tag of the image stays at it. */
 public final class VersionRule implements SpecRule {
     private static final String FIELD = "spec.version";
     private static final Pattern VERSION = Pattern.compile(EnsembleSpec.VERSION_PATTERN);
-    private static final Pattern TAG = Pattern.compile(":(v?)([0-9]+\\.[0-9]+\\.[0-9]+)[^/:]*$");
     /** Tags that name another image after each release. */
     private static final Pattern MOVING = Pattern.compile("[^0-9]*|v?3(\\.[0-9]+)?(-.*)?");
 
@@ -78,13 +77,13 @@ public final class VersionRule implements SpecRule {
     }
 
     private static void agree(Scalar version, Scalar image, Findings findings) {
-        Matcher tag = TAG.matcher(image.text().replaceFirst("@.*", ""));
-        if (tag.find() && !tag.group(2).equals(version.text().replaceFirst("-.*", ""))) {
+        ImageTag tag = ImageTag.of(image.text());
+        if (tag.contradicts(version.text())) {
             findings.note(
                     image.location(),
                     "spec.image",
-                    "the tag of the image is " + tag.group(2) + ", and spec.version is " + version.text()
-                            + ": make them equal, since validation uses spec.version");
+                    "the tag of the image is " + tag.text() + ", and spec.version is " + version.text()
+                            + ": make them agree, or no server is restarted with this image");
         }
     }
 }
