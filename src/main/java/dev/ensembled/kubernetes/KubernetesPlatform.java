@@ -1,6 +1,5 @@
 package dev.ensembled.kubernetes;
 
-import dev.ensembled.kubernetes.act.SpentPermits;
 import dev.ensembled.common.LogEntry;
 import dev.ensembled.common.LogKey;
 import dev.ensembled.kubernetes.act.Claims;
@@ -8,6 +7,7 @@ import dev.ensembled.kubernetes.act.CurrentShapes;
 import dev.ensembled.kubernetes.act.Disruptions;
 import dev.ensembled.kubernetes.act.KubernetesSteps;
 import dev.ensembled.kubernetes.act.ServerSecrets;
+import dev.ensembled.kubernetes.act.SpentPermits;
 import dev.ensembled.kubernetes.act.StatefulSetOperations;
 import dev.ensembled.kubernetes.client.Administration;
 import dev.ensembled.kubernetes.client.ApiFailure;
@@ -25,6 +25,7 @@ import dev.ensembled.kubernetes.observe.ObjectStates;
 import dev.ensembled.kubernetes.observe.PodEvents;
 import dev.ensembled.kubernetes.observe.RevisionNames;
 import dev.ensembled.kubernetes.observe.ServerLog;
+import dev.ensembled.kubernetes.observe.ServerNames;
 import dev.ensembled.kubernetes.observe.Volumes;
 import dev.ensembled.kubernetes.observe.Workload;
 import dev.ensembled.reconciler.cycle.Outcome;
@@ -82,6 +83,7 @@ public final class KubernetesPlatform implements Platform, DryRun {
     private final FreshObjects fresh;
     private final Clock clock;
     private final Members members;
+    private final ServerNames dns;
     private final ServerSecrets secrets;
     private final Claims claims;
     private final RevisionNames revisions;
@@ -111,6 +113,7 @@ public final class KubernetesPlatform implements Platform, DryRun {
         this.fresh = new FreshObjects(client);
         this.clock = clock;
         this.members = new Members(servers, new PodEvents(client, clock), new ServerLog(client, clock), clock);
+        this.dns = new ServerNames(clock);
         this.secrets = ServerSecrets.of(client, clock);
         this.claims = new Claims(client);
         this.revisions = new RevisionNames(client, clock);
@@ -126,8 +129,10 @@ public final class KubernetesPlatform implements Platform, DryRun {
         ObjectNames names = ObjectNames.of(desired);
         EnsembleObjects live = read(names, mode);
         Workload servers = Workload.of(live);
-        List<Member> seen = members.of(
-                desired, names, live, status, () -> secrets.certificates().access(desired));
+        // Before the servers are asked, so that their answers are not older by the time of a slow lookup.
+        Set<String> unresolved = dns.unresolved(names, live.pods(), mode);
+        List<Member> seen = members.of(desired, names, live, status, unresolved, () -> secrets.certificates()
+                .access(desired));
         List<Volume> volumes = Volumes.of(names, live.claims(), live.statefulSet(), clock.instant());
         boolean remains = live.statefulSet().isPresent()
                 || !live.pods().isEmpty()

@@ -35,6 +35,7 @@ public final class MemberSketch {
     private Disk disk = Disk.FINE;
     private Optional<StartPermit> permit = Optional.empty();
     private boolean copiedPermit;
+    private Optional<String> unresolvedName = Optional.empty();
     private Optional<String> image = Optional.empty();
     private Optional<Long> moved = Optional.empty();
     private Optional<Integer> fullness = Optional.empty();
@@ -269,6 +270,12 @@ public final class MemberSketch {
         return this;
     }
 
+    /** DNS does not resolve its name. */
+    public MemberSketch unresolved() {
+        unresolvedName = Optional.of("kafka-" + (id - 1) + ".kafka-headless.streaming.svc");
+        return this;
+    }
+
     public MemberSketch withoutAddress() {
         reachable = false;
         return this;
@@ -338,6 +345,7 @@ public final class MemberSketch {
                 .location(Optional.of("node-" + id))
                 .disk(disk)
                 .permit(permit)
+                .unresolvedName(unresolvedName)
                 .image(image)
                 .carriesPermit(copiedPermit || permit.isPresent())
                 .moved(moved)

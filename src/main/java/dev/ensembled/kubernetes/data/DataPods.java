@@ -1,6 +1,5 @@
 package dev.ensembled.kubernetes.data;
 
-import io.fabric8.kubernetes.api.model.EnvVar;
 import dev.ensembled.backup.CopyScript;
 import dev.ensembled.backup.Snapshot;
 import dev.ensembled.kubernetes.observe.PodPhase;
@@ -13,6 +12,7 @@ import dev.ensembled.reconciler.observed.Instance.StartPermit;
 import dev.ensembled.reconciler.observed.Membership;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.Pod;

@@ -36,6 +36,7 @@ public record Members(
     /**
      * Returns the members.
      *
+     * @param unresolved the names of servers that DNS does not resolve
      * @param tls what connections with TLS to these servers need; empty if they have no certificate for clients
      */
     public List<Member> of(
@@ -43,6 +44,7 @@ public record Members(
             ObjectNames names,
             EnsembleObjects live,
             EnsembleStatus status,
+            Set<String> unresolved,
             Supplier<Optional<TlsAccess>> tls) {
         ClientPorts ports = ClientPorts.of(names, live, tls);
         Map<Integer, Pod> pods = ports.pods();
@@ -55,7 +57,13 @@ public record Members(
         ids.addAll(committed(answers.values(), status));
         return ids.stream()
                 .map(id -> pods.containsKey(id)
-                        ? member(id, pods.get(id), Optional.ofNullable(addresses.get(id)), answers, live.claims())
+                        ? member(
+                                id,
+                                pods.get(id),
+                                Optional.ofNullable(addresses.get(id)),
+                                answers,
+                                live.claims(),
+                                Optional.of(names.host(id)).filter(unresolved::contains))
                         : missing(id, names, live, status))
                 .toList();
     }
@@ -74,11 +82,14 @@ public record Members(
             Pod pod,
             Optional<HostPort> address,
             Map<Integer, Server> answers,
-            List<PersistentVolumeClaim> claims) {
+            List<PersistentVolumeClaim> claims,
+            Optional<String> unresolvedName) {
         Server silent = new Server.Unknown("no response");
         Server server =
                 address.isPresent() ? answers.getOrDefault(id, silent) : new Server.Down("pod has no IP address");
-        Instance instance = instance(pod, server, claims);
+        Instance instance = instance(pod, server, claims).toBuilder()
+                .unresolvedName(unresolvedName)
+                .build();
         boolean users = SaslUsers.fingerprint(instance.aspects()).isPresent();
         return new Member(id, Optional.of(instance), server, address.map(reached -> reached.withUsers(users)));
     }

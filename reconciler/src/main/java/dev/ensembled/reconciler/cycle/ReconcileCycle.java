@@ -1,6 +1,5 @@
 package dev.ensembled.reconciler.cycle;
 
-import dev.ensembled.reconciler.rollout.StartPermits;
 import dev.ensembled.reconciler.accept.SourceState;
 import dev.ensembled.reconciler.cycle.Platform.ReadMode;
 import dev.ensembled.reconciler.desired.Desired;
@@ -10,6 +9,7 @@ import dev.ensembled.reconciler.rollout.Decision;
 import dev.ensembled.reconciler.rollout.DueBackup;
 import dev.ensembled.reconciler.rollout.Gate;
 import dev.ensembled.reconciler.rollout.Rollout;
+import dev.ensembled.reconciler.rollout.StartPermits;
 import dev.ensembled.reconciler.rollout.Step;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;

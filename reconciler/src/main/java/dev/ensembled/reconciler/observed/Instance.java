@@ -31,6 +31,8 @@ import java.util.Optional;
  * @param carriesPermit whether its metadata contains a start permit, which a backup would copy: its own, or one that was
  *     given to another instance
  * @param image of its server, as the platform names it; empty where the platform runs no images
+ * @param unresolvedName the DNS name by which its peers find it, if that name does not resolve; empty if it does, or if
+ *     the platform cannot tell
  */
 public record Instance(
         String name,
@@ -52,7 +54,8 @@ public record Instance(
         Optional<Long> moved,
         Optional<Integer> fullness,
         boolean carriesPermit,
-        Optional<String> image) {
+        Optional<String> image,
+        Optional<String> unresolvedName) {
 
     public Instance {
         aspects = Map.copyOf(aspects);
@@ -171,6 +174,7 @@ public record Instance(
         private Optional<Integer> fullness = Optional.empty();
         private boolean carriesPermit = false;
         private Optional<String> image = Optional.empty();
+        private Optional<String> unresolvedName = Optional.empty();
 
         private Builder(String name, String uid, Instant created) {
             this.name = name;
@@ -198,6 +202,7 @@ public record Instance(
             fullness = instance.fullness;
             carriesPermit = instance.carriesPermit;
             image = instance.image;
+            unresolvedName = instance.unresolvedName;
         }
 
         public Builder name(String value) {
@@ -289,10 +294,34 @@ public record Instance(
             return this;
         }
 
+        public Builder unresolvedName(Optional<String> value) {
+            unresolvedName = value;
+            return this;
+        }
+
         public Instance build() {
             return new Instance(
-                    name, uid, version, revision, aspects, phase, problem, reason, message, ready, since, created,
-                    location, zone, disk, permit, moved, fullness, carriesPermit, image);
+                    name,
+                    uid,
+                    version,
+                    revision,
+                    aspects,
+                    phase,
+                    problem,
+                    reason,
+                    message,
+                    ready,
+                    since,
+                    created,
+                    location,
+                    zone,
+                    disk,
+                    permit,
+                    moved,
+                    fullness,
+                    carriesPermit,
+                    image,
+                    unresolvedName);
         }
     }
 }

@@ -36,6 +36,7 @@ final class DisruptionGates {
                                 new GateCheck(Gate.SOAK, situation -> Upgrade.soaked(situation, candidate)),
                                 new GateCheck(Gate.USERS, DisruptionGates::usersAreAccepted),
                                 new GateCheck(Gate.CERTIFICATE, DisruptionGates::othersAcceptConnections),
+                                new GateCheck(Gate.DNS, PeerNames::resolve),
                                 new GateCheck(Gate.QUORUM, gates::othersAreQuorum),
                                 new GateCheck(
                                         Gate.VOLUME_REPLACEMENT,

@@ -1,11 +1,11 @@
 package dev.ensembled.reconciler.rollout;
 
-import dev.ensembled.reconciler.spec.model.ImageTag;
-import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import dev.ensembled.reconciler.plan.EffectiveState;
 import dev.ensembled.reconciler.plan.Plan.OutdatedMember;
 import dev.ensembled.reconciler.plan.RestartReason;
+import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.MemberStatus;
+import dev.ensembled.reconciler.spec.model.ImageTag;
 import java.util.Optional;
 
 /**

@@ -132,6 +132,10 @@ public enum Gate {
     WINDOW(PEOPLE, "the next one opens, or a person asks to go ahead.", ""),
     APPROVAL(PEOPLE, "", "give it with the command in the reason."),
     SOAK(PEOPLE, "that time has passed; or push a revert.", ""),
+    DNS(
+            CONTROLLERS,
+            "the names of all servers resolve again.",
+            "if it lasts: repair the DNS of the cluster, usually CoreDNS in the namespace kube-system; a push does not help."),
     QUORUM(SERVERS, "more voters serve.", "with two voters, where it never opens: change spec.voters."),
     BUDGET(CONTROLLERS, "a budget allows a disruption again.", "if several cover the pod: delete all but one."),
     EVICTION_REFUSED(PEOPLE, "", "its message is in the reason."),

@@ -1,7 +1,5 @@
 package dev.ensembled.reconciler.rollout;
 
-import dev.ensembled.reconciler.observed.Server;
-import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Instance.Disk;
 import dev.ensembled.reconciler.observed.Instance.Phase;
@@ -9,6 +7,8 @@ import dev.ensembled.reconciler.observed.Instance.Problem;
 import dev.ensembled.reconciler.observed.Instance.StartPermit;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Membership;
+import dev.ensembled.reconciler.observed.Observed;
+import dev.ensembled.reconciler.observed.Server;
 import dev.ensembled.reconciler.plan.RestartReason;
 import java.time.Duration;
 import java.util.List;
@@ -73,9 +73,11 @@ public final class StartPermits {
      * instance. Backups copy permits, and the start script of older revisions takes any permit that it finds.
      */
     public static List<Instance> spent(Observed observed) {
-        Optional<Membership> committed = Membership.newest(observed.members().stream().map(Member::server));
+        Optional<Membership> committed =
+                Membership.newest(observed.members().stream().map(Member::server));
         return observed.members().stream()
-                .flatMap(member -> member.instance()
+                .flatMap(member -> member
+                        .instance()
                         .filter(Instance::carriesPermit)
                         .filter(instance -> instance.permit().isEmpty() || startsByItself(member, committed))
                         .stream())
@@ -87,7 +89,8 @@ public final class StartPermits {
         return member.server()
                 .serving()
                 .map(Server.Serving::membership)
-                .filter(own -> own.has(member.id()) && own.version() == committed.orElseThrow().version())
+                .filter(own -> own.has(member.id())
+                        && own.version() == committed.orElseThrow().version())
                 .isPresent();
     }
 

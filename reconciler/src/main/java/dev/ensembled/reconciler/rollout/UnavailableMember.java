@@ -29,7 +29,9 @@ final class UnavailableMember {
 
     /** Waits for a member until its progress deadline (docs/invariants.md, rule 6). */
     static Optional<Closed> of(Situation situation, Member member) {
-        return new UnavailableMember(situation, member).closed();
+        return new UnavailableMember(situation, member)
+                .closed()
+                .map(closed -> PeerNames.explain(situation, member, closed));
     }
 
     private Optional<Closed> closed() {

@@ -1,24 +1,24 @@
 package dev.ensembled.reconciler.rollout;
 
-import dev.ensembled.reconciler.plan.RestartReason;
 import dev.ensembled.reconciler.desired.CanonicalJson;
-import java.util.stream.Collectors;
-import java.util.Map;
-import dev.ensembled.reconciler.spec.model.ImageTag;
-import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Member.HostPort;
 import dev.ensembled.reconciler.observed.Server;
 import dev.ensembled.reconciler.plan.EffectiveState;
 import dev.ensembled.reconciler.plan.Plan.OutdatedMember;
+import dev.ensembled.reconciler.plan.RestartReason;
 import dev.ensembled.reconciler.rollout.GateCheck.Closed;
+import dev.ensembled.reconciler.spec.model.EnsembleSpec;
+import dev.ensembled.reconciler.spec.model.ImageTag;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -51,7 +51,8 @@ public final class Upgrade {
         }
         Map<Boolean, List<Member>> byImage = situation.observed().members().stream()
                 .filter(member -> member.instance().flatMap(Instance::image).isPresent())
-                .collect(Collectors.partitioningBy(member -> hasImage(member.instance().orElseThrow(), spec.image())));
+                .collect(Collectors.partitioningBy(
+                        member -> hasImage(member.instance().orElseThrow(), spec.image())));
         boolean tagIsWrong = byImage.get(true).stream()
                 .flatMap(member -> member.server().serving().stream())
                 .anyMatch(serving -> runs(serving, spec.version()));

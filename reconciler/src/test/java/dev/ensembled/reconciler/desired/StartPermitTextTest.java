@@ -42,8 +42,11 @@ class StartPermitTextTest {
     @Test
     void writtenPermitIsReadAndAnyOtherTextPermitsNoStart() {
         for (StartPermit how : StartPermit.values()) {
-            assertThat(StartPermitText.of("uid-1", Map.of(
-                            StartPermitText.KEY, StartPermitText.text(how, "uid-1", 3, TWO, NAMES::endpoint, Optional.empty()))))
+            assertThat(StartPermitText.of(
+                            "uid-1",
+                            Map.of(
+                                    StartPermitText.KEY,
+                                    StartPermitText.text(how, "uid-1", 3, TWO, NAMES::endpoint, Optional.empty()))))
                     .contains(how);
         }
         assertThat(StartPermitText.of("uid-1", null)).isEmpty();

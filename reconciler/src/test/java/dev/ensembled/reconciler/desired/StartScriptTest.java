@@ -46,7 +46,13 @@ class StartScriptTest extends StartScriptFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"bootstrap, '# pod another'", "join, '# pod another'", "bootstrap, ''", "join, ''", "join, '# pod " + POD + "2'"})
+    @CsvSource({
+        "bootstrap, '# pod another'",
+        "join, '# pod another'",
+        "bootstrap, ''",
+        "join, ''",
+        "join, '# pod " + POD + "2'"
+    })
     void copiedPermitStartsNoBlankServer(String how, String holder) throws Exception {
         annotate(how + "\nserver.3=c\n" + holder + "\n");
 

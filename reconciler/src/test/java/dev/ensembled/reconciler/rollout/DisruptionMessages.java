@@ -43,6 +43,19 @@ final class DisruptionMessages {
                         "One voter, and another storage class",
                         VolumeReplacementTest.fast(1)
                                 .volume(VolumeReplacementTest.volume(1, "slow", 10, Origin.FORMER))),
+                ClosedGate.of(
+                        "The name of a server does not resolve",
+                        roll().member(3).unresolved().scene()),
+                ClosedGate.of(
+                        "A member is not back while DNS is down",
+                        roll().member(1)
+                                .unresolved()
+                                .member(3)
+                                .unresolved()
+                                .member(2)
+                                .revision("new")
+                                .looking()
+                                .scene()),
                 ClosedGate.of("Two voters", Scene.of(2).wanting("new")),
                 ClosedGate.of("A budget allows no disruption", roll().budget("kafka-budget", 0, 1, 2, 3)),
                 ClosedGate.of("The status of a budget is behind", roll().budgetBehind("kafka-budget", 1, 2, 3)),

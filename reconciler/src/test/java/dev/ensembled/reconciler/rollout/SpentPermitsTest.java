@@ -24,15 +24,27 @@ class SpentPermitsTest {
 
     @Test
     void permitStaysUntilItsServerHasStarted() {
-        assertThat(spent(Scene.of(3).member(2).starting().admitted(StartPermit.BOOTSTRAP).scene()))
+        assertThat(spent(Scene.of(3)
+                        .member(2)
+                        .starting()
+                        .admitted(StartPermit.BOOTSTRAP)
+                        .scene()))
                 .isEmpty();
     }
 
     @Test
     void learnerKeepsItsPermitUntilItHasSeenThatItIsAMember() {
-        assertThat(spent(Scene.of(3).place(4).serving(Role.FOLLOWER).admitted(StartPermit.JOIN).scene()))
+        assertThat(spent(Scene.of(3)
+                        .place(4)
+                        .serving(Role.FOLLOWER)
+                        .admitted(StartPermit.JOIN)
+                        .scene()))
                 .isEmpty();
-        assertThat(spent(Scene.of(3).member(3).configVersion(0).admitted(StartPermit.JOIN).scene()))
+        assertThat(spent(Scene.of(3)
+                        .member(3)
+                        .configVersion(0)
+                        .admitted(StartPermit.JOIN)
+                        .scene()))
                 .isEmpty();
     }
 

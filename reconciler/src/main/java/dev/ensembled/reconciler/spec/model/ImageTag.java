@@ -14,8 +14,8 @@ public record ImageTag(String text) {
      * A version of ZooKeeper or a series, such as 3.9.5-jre-17 or 3.9. Only 3.4 and later count: vendors have numbers of their own, and
      * Confluent's went from 3.3 to 4.0.
      */
-    private static final Pattern VERSION =
-            Pattern.compile("(?:v|zk-|zookeeper-)?(3\\.(?:[4-9]|[1-9][0-9])(?:\\.[0-9]{1,2})?+)(?:[-_].*|\\.[^0-9].*)?");
+    private static final Pattern VERSION = Pattern.compile(
+            "(?:v|zk-|zookeeper-)?(3\\.(?:[4-9]|[1-9][0-9])(?:\\.[0-9]{1,2})?+)(?:[-_].*|\\.[^0-9].*)?");
 
     public static ImageTag of(String image) {
         String name = image.replaceFirst("@.*", "");

@@ -1,11 +1,11 @@
 package dev.ensembled.reconciler.spec.validation;
 
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
+import dev.ensembled.reconciler.spec.model.ImageTag;
 import dev.ensembled.reconciler.spec.yaml.YamlNode.Mapping;
 import dev.ensembled.reconciler.spec.yaml.YamlNode.Scalar;
 import java.util.Arrays;
 import java.util.Optional;
-import dev.ensembled.reconciler.spec.model.ImageTag;
 import java.util.regex.Pattern;
 
 /** The version of ZooKeeper is supported, and the tag of the image stays at it. */

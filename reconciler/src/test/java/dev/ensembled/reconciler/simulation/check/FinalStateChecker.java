@@ -1,6 +1,5 @@
 package dev.ensembled.reconciler.simulation.check;
 
-import java.util.stream.Stream;
 import dev.ensembled.reconciler.observed.Instance.Phase;
 import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.rollout.Decision;
@@ -17,6 +16,7 @@ import dev.ensembled.reconciler.simulation.model.PushedSpec;
 import dev.ensembled.reconciler.simulation.model.QuorumPeers;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Checks how a history ends after its last event: the ensemble has converged, or the daemon reports the true cause. */
 public final class FinalStateChecker {

@@ -31,6 +31,7 @@ public final class Oracle {
     private final SourceChecker source = new SourceChecker();
     private ClusterState state;
     private boolean fresh;
+    private boolean dnsWasDown;
     private String testedFingerprint = "";
     private String snapshotFor = "";
 
@@ -49,6 +50,7 @@ public final class Oracle {
         }
         if (fresh) {
             state = ClusterState.of(cluster, store);
+            dnsWasDown = cluster.dnsIsDown();
         }
     }
 
@@ -110,6 +112,7 @@ public final class Oracle {
     }
 
     public void beforeRestart(Step.Restart step, Plan plan) {
+        require(!dnsWasDown, "restart of member " + step.member() + " while DNS is down");
         disruptions.planned(plan);
         new RestartChecker(state, invariants(), store.status(), savedFor()).beforeRestart(step);
     }

@@ -177,6 +177,8 @@ final class EventPools {
         EventType.RESTORE_BLANK_PODS_WITHOUT_STATUS
     };
 
+    static final EventType[] DNS_OUTAGES = {EventType.STOP_DNS};
+
     static final EventType[] ROLE_FAULTS = {KEEP_ROLE};
 
     static final EventType[] SCALE_PUSHES = {PUSH_SCALE};
@@ -215,6 +217,7 @@ final class EventPools {
             CRASH_CONTAINER,
             PARTITION_LEARNER,
             KEEP_ROLE,
+            EventType.STOP_DNS,
             LAG_CACHES);
 
     private EventPools() {}

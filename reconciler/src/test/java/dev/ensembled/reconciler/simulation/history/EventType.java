@@ -53,6 +53,7 @@ public enum EventType {
     RESTORE_OLD_BACKUP(Category.CLUSTER, "restore old backups and delete all pods"),
     RECREATE_RESOURCE(Category.CLUSTER, "delete the resource and apply it again"),
     RECREATE_ALL_OBJECTS(Category.CLUSTER, "delete everything except the volumes and apply it again"),
+    STOP_DNS(Category.CLUSTER, "stop the DNS of the cluster"),
     DELETE_SECRET(Category.CLUSTER, "delete the Secret of the super user"),
     RESTORE_PODS(Category.CLUSTER, "re-create all pods with copied metadata, on intact volumes"),
     RESTORE_PODS_WITHOUT_STATUS(

@@ -66,6 +66,7 @@ final class HistoryGenerator {
             add(2, EventPools.RESTORES, LAST_PUSH);
         }
         add(faults && oneIn(10) ? 1 : 0, EventPools.NAMESPACE_RESTORES, LAST_PUSH);
+        add(faults && oneIn(10) ? 2 : 0, EventPools.DNS_OUTAGES, LAST_PUSH);
         return new History(seed, voters, observers, bootstraps, backups, events);
     }
 

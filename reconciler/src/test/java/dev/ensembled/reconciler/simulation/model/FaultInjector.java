@@ -127,6 +127,7 @@ public final class FaultInjector {
             case RESTORE_PODS_WITHOUT_STATUS -> restoreNamespace(false, true);
             case RESTORE_BLANK_PODS -> restoreNamespace(true, false);
             case RESTORE_BLANK_PODS_WITHOUT_STATUS -> restoreNamespace(true, true);
+            case STOP_DNS -> cluster.stopDns(event.duration());
             case DELETE_SECRET -> store.deleteSecret();
             case GROW_DATA -> cluster.learners.growData();
             case FILL_STORAGE -> cluster.fillStorage();

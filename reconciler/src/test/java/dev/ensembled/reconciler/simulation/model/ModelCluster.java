@@ -25,6 +25,7 @@ public final class ModelCluster {
     private final boolean tracing;
     private long now;
     private boolean storageIsFull;
+    long dnsDownUntil;
 
     public ModelCluster(long seed, boolean tracing) {
         this.seed = seed;
@@ -78,6 +79,7 @@ public final class ModelCluster {
     /** When the next action of the model is due. */
     public long nextActionAt() {
         long next = Math.min(peers.nextActionAt(), api.nextActionAt());
+        next = dnsIsDown() ? Math.min(next, dnsDownUntil) : next;
         for (ModelMember member : members) {
             next = Math.min(next, member.nextActionAt(now));
         }
@@ -110,6 +112,15 @@ public final class ModelCluster {
             }
             api.changed();
         }
+    }
+
+    /** Running servers keep their connections; a pod that is created meanwhile finds no peers. */
+    void stopDns(long duration) {
+        dnsDownUntil = Math.max(dnsDownUntil, now + duration);
+    }
+
+    public boolean dnsIsDown() {
+        return now < dnsDownUntil;
     }
 
     /** From now on, no volume can grow. */

@@ -62,6 +62,8 @@ public final class ModelMember {
     long frozenUntil;
     long unreadableUntil;
     long partitionedUntil;
+    /** Until when it cannot resolve the names of its peers. */
+    long findsPeersAt;
     /** When a partition from its peers starts. */
     long partitionAt = NEVER;
 
@@ -147,7 +149,11 @@ public final class ModelMember {
     }
 
     public boolean isElecting(long now) {
-        return mode == Mode.LOOKING && template.canReachPeers() && !frozen(now) && !partitioned(now);
+        return mode == Mode.LOOKING
+                && template.canReachPeers()
+                && now >= findsPeersAt
+                && !frozen(now)
+                && !partitioned(now);
     }
 
     boolean isElectable(long now) {
@@ -207,7 +213,7 @@ public final class ModelMember {
     /** When the next action of this member is due. */
     long nextActionAt(long now) {
         long next = later(podActionAt, now, later(probeActionAt, now, later(serverActionAt, now, NEVER)));
-        next = later(activatesMembershipAt, now, later(keepsRoleUntil, now, next));
+        next = later(activatesMembershipAt, now, later(keepsRoleUntil, now, later(findsPeersAt, now, next)));
         next = Math.min(next, responses.nextEndAfter(now));
         next = later(disk.growsAt, now, later(nodeDownUntil, now, later(partitionAt, now, next)));
         return later(frozenUntil, now, later(unreadableUntil, now, later(partitionedUntil, now, next)));

@@ -53,6 +53,8 @@ public final class ObservationBuilder {
                                     id,
                                     snapshot.instance(id).map(instance -> instance.toBuilder()
                                             .moved(moved(cluster.member(id)))
+                                            .unresolvedName(
+                                                    Optional.of(instance.name()).filter(name -> cluster.dnsIsDown()))
                                             .build()),
                                     server(cluster.member(id)),
                                     Optional.of(new HostPort("member", id)))

@@ -101,6 +101,7 @@ public final class PodLifecycle {
         member.reportedDisk = Instance.Disk.FINE;
         member.permit = Optional.empty();
         member.permitUsed = false;
+        member.findsPeersAt = cluster.dnsDownUntil;
         member.disk.claim(cluster.api.claimTemplateBytes());
         member.setPhase(Phase.PENDING);
         member.podActionAt =

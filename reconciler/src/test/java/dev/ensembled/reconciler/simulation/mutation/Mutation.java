@@ -34,7 +34,8 @@ public record Mutation(String name, Decider decider, Acceptor acceptor, boolean 
     public static final Mutation NONE = ofDecision("none", Rollout::next);
 
     /** The platform writes start permits that name no pod. */
-    public static final Mutation PERMITS_FOR_ANY_POD = ofDecision("without the pod's UID in a start permit", Rollout::next);
+    public static final Mutation PERMITS_FOR_ANY_POD =
+            ofDecision("without the pod's UID in a start permit", Rollout::next);
 
     /** The platform does not remove start permits. */
     public static final Mutation PERMITS_STAY = ofDecision("without removal of spent start permits", Rollout::next);

@@ -16,7 +16,10 @@ public final class Mutations {
                         StepMutations.all(),
                         SourceMutations.all(),
                         ForecastMutations.all(),
-                        List.of(Mutation.withoutFreshObservation(), Mutation.PERMITS_FOR_ANY_POD, Mutation.PERMITS_STAY))
+                        List.of(
+                                Mutation.withoutFreshObservation(),
+                                Mutation.PERMITS_FOR_ANY_POD,
+                                Mutation.PERMITS_STAY))
                 .flatMap(List::stream);
     }
 
@@ -31,6 +34,7 @@ public final class Mutations {
                 Mutation.withoutGates(Gate.DATA_BEHIND),
                 Mutation.withoutGates(Gate.SETTLE),
                 Mutation.withoutGates(Gate.PAUSED),
+                Mutation.withoutGates(Gate.DNS),
                 Mutation.withoutGates(Gate.QUORUM),
                 Mutation.withoutGates(Gate.BUDGET),
                 Mutation.withoutGates(Gate.REPLACEMENT_SERVES),

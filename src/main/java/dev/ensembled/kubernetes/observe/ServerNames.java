@@ -1,0 +1,144 @@
+package dev.ensembled.kubernetes.observe;
+
+import dev.ensembled.kubernetes.client.ThrottledLookup;
+import dev.ensembled.reconciler.cycle.Platform.ReadMode;
+import dev.ensembled.reconciler.desired.ObjectNames;
+import dev.ensembled.reconciler.observed.Instance.Phase;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Looks up the DNS names by which the servers of an ensemble find each other. A failure says something about the servers only if the daemon
+ * uses the same DNS, so it counts only after a name of that ensemble has resolved. The JVM's cache would hide an outage for 30 seconds;
+ * {@code daemon.options} shortens that to one. Thread-safe.
+ */
+public final class ServerNames {
+    private static final Duration DEADLINE = Duration.ofSeconds(3);
+    /** A lookup of a name that is not published yet would put a negative answer in the caches that the peers use, too. */
+    private static final Duration PUBLISHED_AFTER = Duration.ofSeconds(30);
+
+    private static final int THREADS = 8;
+    private static final int MOST_WAITING = 10_000;
+
+    private final Optional<Predicate<String>> resolver;
+    private final Duration deadline;
+    private final Clock clock;
+    private final Set<String> resolvedOnce = ConcurrentHashMap.newKeySet();
+    private final ThrottledLookup<Set<String>> recent;
+    /** A lookup cannot be interrupted, and takes as long as the resolver's timeouts for all search domains. */
+    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
+            THREADS,
+            THREADS,
+            1,
+            TimeUnit.MINUTES,
+            new LinkedBlockingQueue<>(MOST_WAITING),
+            ServerNames::thread,
+            new ThreadPoolExecutor.DiscardOldestPolicy());
+
+    /** Creates lookups with the system's resolver, if the daemon runs in a pod; outside of a cluster there are none. */
+    public ServerNames(Clock clock) {
+        this(
+                Optional.ofNullable(System.getenv("KUBERNETES_SERVICE_HOST")).map(inPod -> ServerNames::resolves),
+                DEADLINE,
+                clock);
+    }
+
+    ServerNames(Optional<Predicate<String>> resolver, Duration deadline, Clock clock) {
+        this.resolver = resolver;
+        this.deadline = deadline;
+        this.clock = clock;
+        this.recent = new ThrottledLookup<>(clock);
+        threads.allowCoreThreadTimeOut(true);
+    }
+
+    /**
+     * Returns the names of these pods that do not resolve in time. They are looked up for each fresh observation, which precedes an
+     * eviction, and now and then while a pod is not ready.
+     */
+    public Set<String> unresolved(ObjectNames names, List<Pod> pods, ReadMode mode) {
+        List<String> hosts = pods.stream()
+                .filter(this::isPublished)
+                .flatMap(pod ->
+                        names.member(pod.getMetadata().getName()).stream().mapToObj(names::host))
+                .toList();
+        if (resolver.isEmpty() || hosts.isEmpty()) {
+            return Set.of();
+        }
+        String ensemble = names.id().toString();
+        if (!resolvedOnce.contains(ensemble)) {
+            recent.ask("first/" + ensemble, () -> tryInBackground(ensemble, hosts.get(0)));
+            return Set.of();
+        }
+        if (mode == ReadMode.FRESH) {
+            return lookUp(hosts);
+        }
+        return pods.stream().allMatch(PodPhase::isReady)
+                ? Set.of()
+                : recent.ask(ensemble, () -> Optional.of(lookUp(hosts))).orElseThrow();
+    }
+
+    private boolean isPublished(Pod pod) {
+        Instant published =
+                Instant.parse(pod.getMetadata().getCreationTimestamp()).plus(PUBLISHED_AFTER);
+        return PodPhase.isReady(pod)
+                || (clock.instant().isAfter(published)
+                        && PodPhase.of(pod, clock.instant()).phase() == Phase.RUNNING);
+    }
+
+    /** Nothing waits for this: a daemon that may not use DNS would wait in each cycle. */
+    private Optional<Set<String>> tryInBackground(String ensemble, String host) {
+        threads.execute(() -> {
+            if (resolver.orElseThrow().test(host)) {
+                resolvedOnce.add(ensemble);
+            }
+        });
+        return Optional.empty();
+    }
+
+    private Set<String> lookUp(List<String> hosts) {
+        Set<String> resolved = ConcurrentHashMap.newKeySet();
+        try {
+            threads.invokeAll(
+                    hosts.stream()
+                            .map(host -> Executors.callable(() -> {
+                                if (resolver.orElseThrow().test(host)) {
+                                    resolved.add(host);
+                                }
+                            }))
+                            .toList(),
+                    deadline.toMillis(),
+                    TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return hosts.stream().filter(host -> !resolved.contains(host)).collect(Collectors.toUnmodifiableSet());
+    }
+
+    private static boolean resolves(String host) {
+        try {
+            return InetAddress.getAllByName(host).length > 0;
+        } catch (UnknownHostException e) {
+            return false;
+        }
+    }
+
+    private static Thread thread(Runnable lookups) {
+        Thread thread = new Thread(lookups, "server-names");
+        thread.setDaemon(true);
+        return thread;
+    }
+}

@@ -1,0 +1,105 @@
+package dev.ensembled.kubernetes.observe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.ensembled.reconciler.cycle.Platform.ReadMode;
+import dev.ensembled.reconciler.desired.ObjectNames;
+import dev.ensembled.reconciler.spec.model.EnsembleId;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** When names are looked up, and when a failure counts; {@code DnsOutageIT} has the real resolver. */
+@Timeout(60)
+class ServerNamesTest {
+    private static final ObjectNames NAMES = new ObjectNames(new EnsembleId("streaming", "kafka"));
+    private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
+    private static final List<Pod> READY = List.of(pod(1, "True"), pod(2, "True"));
+
+    private final List<String> asked = new CopyOnWriteArrayList<>();
+    private volatile Predicate<String> dns = host -> true;
+    private final ServerNames names = new ServerNames(
+            Optional.of(host -> asked.add(host) && dns.test(host)),
+            Duration.ofSeconds(2),
+            Clock.fixed(NOW, ZoneOffset.UTC));
+
+    private static Pod pod(int member, String ready) {
+        return new PodBuilder()
+                .withNewMetadata()
+                .withName(NAMES.pod(member))
+                .withCreationTimestamp(NOW.minusSeconds(5).toString())
+                .endMetadata()
+                .withNewStatus()
+                .addNewCondition()
+                .withType("Ready")
+                .withStatus(ready)
+                .endCondition()
+                .endStatus()
+                .build();
+    }
+
+    private Set<String> fresh() {
+        return names.unresolved(NAMES, READY, ReadMode.FRESH);
+    }
+
+    private void resolveOnce() {
+        dns = NAMES.host(1)::equals;
+        await().until(this::fresh, Set.of(NAMES.host(2))::equals);
+        asked.clear();
+    }
+
+    @Test
+    void namesThatNeverResolvedSayNothing() {
+        dns = host -> false;
+
+        assertThat(fresh()).isEmpty();
+        await().until(() -> !asked.isEmpty());
+        assertThat(fresh()).isEmpty();
+    }
+
+    @Test
+    void eachFreshObservationLooksAllNamesUp() {
+        resolveOnce();
+
+        dns = host -> true;
+        assertThat(fresh()).isEmpty();
+        dns = host -> false;
+        assertThat(fresh()).containsOnly(NAMES.host(1), NAMES.host(2));
+    }
+
+    @Test
+    void lookupThatHangsCountsAsFailed() {
+        resolveOnce();
+        CompletableFuture<Boolean> answer = new CompletableFuture<>();
+        dns = host -> answer.join();
+
+        assertThat(fresh()).hasSize(2);
+
+        answer.complete(true);
+    }
+
+    @Test
+    void cachedObservationLooksUpOnlyWhileAPodIsNotReadyAndNotTheNameOfANewPod() {
+        resolveOnce();
+        dns = host -> false;
+        assertThat(names.unresolved(NAMES, READY, ReadMode.CACHED)).isEmpty();
+
+        List<Pod> restarting = List.of(pod(1, "True"), pod(2, "False"));
+        assertThat(names.unresolved(NAMES, restarting, ReadMode.CACHED)).containsOnly(NAMES.host(1));
+        assertThat(names.unresolved(NAMES, restarting, ReadMode.CACHED)).containsOnly(NAMES.host(1));
+
+        assertThat(asked).containsExactly(NAMES.host(1));
+    }
+}
