@@ -325,7 +325,8 @@ data:
     #   bootstrap  start with an empty database, together with the other bootstrap members
     #   join       put the data on the disk aside, and sync with the leader
     #   restore    take the data on the disk, which was restored from the ensemble that is named after this word
-    # The start permit is an annotation of the pod; its first line is one of these words, the others are the membership.
+    # The start permit is an annotation of the pod. Its first line is one of these words, then follows the membership, and a comment
+    # with the UID of the pod: backup tools re-create pods with their annotations, and a permit must not hold for the copy.
     set -euo pipefail
 
     readonly given=${ENSEMBLED_CONFIG:-/ensembled}
@@ -342,10 +343,11 @@ data:
     readonly wait_seconds=${ENSEMBLED_WAIT_SECONDS:-10}
     readonly first_id=${ENSEMBLED_FIRST_ID:-1}
     readonly ensemble=${ENSEMBLED_ENSEMBLE:?the ensemble that this server belongs to}
+    readonly pod=${ENSEMBLED_POD_UID:?the UID of this pod}
     readonly home=$data/ensembled
     readonly unreadable=$home/unreadable
-    # Kept for as long as the pod exists, so not on the volume.
-    readonly used=$conf/ensembled-start-permit-used
+    # Kept for as long as the pod exists, so not on the volume. Backup tools may restore this directory into another pod, too.
+    readonly used=$conf/ensembled-start-permit-used-$pod
 
     # Exit codes, which ensembled reads.
     readonly BLANK=81 FOREIGN=82 CORRUPT=83
@@ -377,9 +379,11 @@ data:
         id=$((10#$ordinal + first_id))
     }
 
+    has_permit() { grep -qsxF "# pod $pod" "$permit"; }
+
     permitted_to() {
         local how=
-        if [ -s "$permit" ]; then read -r how <"$permit" || true; fi
+        if has_permit; then read -r how <"$permit" || true; fi
         [ "$how" = "$1" ]
     }
 
@@ -429,7 +433,7 @@ data:
     # Only for a volume of the ensemble that the permit names.
     newly_permitted_to_restore() {
         local how='' former=''
-        if [ -e "$used" ] || [ ! -s "$permit" ] || [ ! -s "$home/ensemble" ]; then return 1; fi
+        if [ -e "$used" ] || ! has_permit || [ ! -s "$home/ensemble" ]; then return 1; fi
         read -r how former <"$permit" || true
         [ "$how" = restore ] && [ "$former" = "$(tr -d '[:space:]' <"$home/ensemble")" ] &&
             [ "$(tr -d '[:space:]' <"$data/myid")" = "$id" ] && has_data
@@ -558,7 +562,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 94ab94154b
+    ensembled.dev/applied: 367be03d43
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -566,7 +570,7 @@ metadata:
     app.kubernetes.io/instance: dev
     app.kubernetes.io/managed-by: ensembled
     app.kubernetes.io/name: zookeeper
-  name: dev-config-a67ff42072
+  name: dev-config-e63845cd4f
   namespace: zookeeper
 ---
 apiVersion: v1
@@ -661,7 +665,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 03a3b62a29
+    ensembled.dev/applied: 000255d335
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -688,12 +692,12 @@ spec:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "conf,logs,tmp"
-        ensembled.dev/aspect-config: a67ff42072
+        ensembled.dev/aspect-config: e63845cd4f
         ensembled.dev/aspect-credentials: b0efbbc430
         ensembled.dev/aspect-image: "4e34561843"
         ensembled.dev/aspect-jvm: a6eca8cdf4
         ensembled.dev/aspect-resources: 9daa716610
-        ensembled.dev/aspect-template: 1a97cbb566
+        ensembled.dev/aspect-template: dd1a65aaf1
         kustomize.toolkit.fluxcd.io/prune: disabled
         kustomize.toolkit.fluxcd.io/reconcile: disabled
       labels:
@@ -724,6 +728,10 @@ spec:
           value: -Xms256m -Xmx256m -XX:+ExitOnOutOfMemoryError -Dsun.net.inetaddr.ttl=1 -Dsun.net.inetaddr.negative.ttl=0
         - name: ENSEMBLED_ENSEMBLE
           value: zookeeper/dev
+        - name: ENSEMBLED_POD_UID
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.uid
         image: docker.io/library/zookeeper:3.9.5
         name: zookeeper
         ports:
@@ -810,7 +818,7 @@ spec:
       - emptyDir: {}
         name: tmp
       - configMap:
-          name: dev-config-a67ff42072
+          name: dev-config-e63845cd4f
         name: ensembled-config
       - downwardAPI:
           items:
@@ -1168,7 +1176,8 @@ data:
     #   bootstrap  start with an empty database, together with the other bootstrap members
     #   join       put the data on the disk aside, and sync with the leader
     #   restore    take the data on the disk, which was restored from the ensemble that is named after this word
-    # The start permit is an annotation of the pod; its first line is one of these words, the others are the membership.
+    # The start permit is an annotation of the pod. Its first line is one of these words, then follows the membership, and a comment
+    # with the UID of the pod: backup tools re-create pods with their annotations, and a permit must not hold for the copy.
     set -euo pipefail
 
     readonly given=${ENSEMBLED_CONFIG:-/ensembled}
@@ -1185,10 +1194,11 @@ data:
     readonly wait_seconds=${ENSEMBLED_WAIT_SECONDS:-10}
     readonly first_id=${ENSEMBLED_FIRST_ID:-1}
     readonly ensemble=${ENSEMBLED_ENSEMBLE:?the ensemble that this server belongs to}
+    readonly pod=${ENSEMBLED_POD_UID:?the UID of this pod}
     readonly home=$data/ensembled
     readonly unreadable=$home/unreadable
-    # Kept for as long as the pod exists, so not on the volume.
-    readonly used=$conf/ensembled-start-permit-used
+    # Kept for as long as the pod exists, so not on the volume. Backup tools may restore this directory into another pod, too.
+    readonly used=$conf/ensembled-start-permit-used-$pod
 
     # Exit codes, which ensembled reads.
     readonly BLANK=81 FOREIGN=82 CORRUPT=83
@@ -1220,9 +1230,11 @@ data:
         id=$((10#$ordinal + first_id))
     }
 
+    has_permit() { grep -qsxF "# pod $pod" "$permit"; }
+
     permitted_to() {
         local how=
-        if [ -s "$permit" ]; then read -r how <"$permit" || true; fi
+        if has_permit; then read -r how <"$permit" || true; fi
         [ "$how" = "$1" ]
     }
 
@@ -1272,7 +1284,7 @@ data:
     # Only for a volume of the ensemble that the permit names.
     newly_permitted_to_restore() {
         local how='' former=''
-        if [ -e "$used" ] || [ ! -s "$permit" ] || [ ! -s "$home/ensemble" ]; then return 1; fi
+        if [ -e "$used" ] || ! has_permit || [ ! -s "$home/ensemble" ]; then return 1; fi
         read -r how former <"$permit" || true
         [ "$how" = restore ] && [ "$former" = "$(tr -d '[:space:]' <"$home/ensemble")" ] &&
             [ "$(tr -d '[:space:]' <"$data/myid")" = "$id" ] && has_data
@@ -1402,7 +1414,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 6e6003dceb
+    ensembled.dev/applied: 44622da321
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -1410,7 +1422,7 @@ metadata:
     app.kubernetes.io/instance: production
     app.kubernetes.io/managed-by: ensembled
     app.kubernetes.io/name: zookeeper
-  name: production-config-a5a2ff5a00
+  name: production-config-5f78514905
   namespace: zookeeper
 ---
 apiVersion: v1
@@ -1505,7 +1517,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: faac870d00
+    ensembled.dev/applied: 0508ce4e16
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -1532,12 +1544,12 @@ spec:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "conf,logs,tmp"
-        ensembled.dev/aspect-config: a5a2ff5a00
+        ensembled.dev/aspect-config: 5f78514905
         ensembled.dev/aspect-credentials: b0efbbc430
         ensembled.dev/aspect-image: "4e34561843"
         ensembled.dev/aspect-jvm: a6eca8cdf4
         ensembled.dev/aspect-resources: 9daa716610
-        ensembled.dev/aspect-template: c3ee922c2c
+        ensembled.dev/aspect-template: fa2c753ffa
         kustomize.toolkit.fluxcd.io/prune: disabled
         kustomize.toolkit.fluxcd.io/reconcile: disabled
       labels:
@@ -1568,6 +1580,10 @@ spec:
           value: -Xms256m -Xmx256m -XX:+ExitOnOutOfMemoryError -Dsun.net.inetaddr.ttl=1 -Dsun.net.inetaddr.negative.ttl=0
         - name: ENSEMBLED_ENSEMBLE
           value: zookeeper/production
+        - name: ENSEMBLED_POD_UID
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.uid
         image: docker.io/library/zookeeper:3.9.5
         name: zookeeper
         ports:
@@ -1654,7 +1670,7 @@ spec:
       - emptyDir: {}
         name: tmp
       - configMap:
-          name: production-config-a5a2ff5a00
+          name: production-config-5f78514905
         name: ensembled-config
       - downwardAPI:
           items:

@@ -346,7 +346,8 @@ data:
     #   bootstrap  start with an empty database, together with the other bootstrap members
     #   join       put the data on the disk aside, and sync with the leader
     #   restore    take the data on the disk, which was restored from the ensemble that is named after this word
-    # The start permit is an annotation of the pod; its first line is one of these words, the others are the membership.
+    # The start permit is an annotation of the pod. Its first line is one of these words, then follows the membership, and a comment
+    # with the UID of the pod: backup tools re-create pods with their annotations, and a permit must not hold for the copy.
     set -euo pipefail
 
     readonly given=${ENSEMBLED_CONFIG:-/ensembled}
@@ -363,10 +364,11 @@ data:
     readonly wait_seconds=${ENSEMBLED_WAIT_SECONDS:-10}
     readonly first_id=${ENSEMBLED_FIRST_ID:-1}
     readonly ensemble=${ENSEMBLED_ENSEMBLE:?the ensemble that this server belongs to}
+    readonly pod=${ENSEMBLED_POD_UID:?the UID of this pod}
     readonly home=$data/ensembled
     readonly unreadable=$home/unreadable
-    # Kept for as long as the pod exists, so not on the volume.
-    readonly used=$conf/ensembled-start-permit-used
+    # Kept for as long as the pod exists, so not on the volume. Backup tools may restore this directory into another pod, too.
+    readonly used=$conf/ensembled-start-permit-used-$pod
 
     # Exit codes, which ensembled reads.
     readonly BLANK=81 FOREIGN=82 CORRUPT=83
@@ -398,9 +400,11 @@ data:
         id=$((10#$ordinal + first_id))
     }
 
+    has_permit() { grep -qsxF "# pod $pod" "$permit"; }
+
     permitted_to() {
         local how=
-        if [ -s "$permit" ]; then read -r how <"$permit" || true; fi
+        if has_permit; then read -r how <"$permit" || true; fi
         [ "$how" = "$1" ]
     }
 
@@ -450,7 +454,7 @@ data:
     # Only for a volume of the ensemble that the permit names.
     newly_permitted_to_restore() {
         local how='' former=''
-        if [ -e "$used" ] || [ ! -s "$permit" ] || [ ! -s "$home/ensemble" ]; then return 1; fi
+        if [ -e "$used" ] || ! has_permit || [ ! -s "$home/ensemble" ]; then return 1; fi
         read -r how former <"$permit" || true
         [ "$how" = restore ] && [ "$former" = "$(tr -d '[:space:]' <"$home/ensemble")" ] &&
             [ "$(tr -d '[:space:]' <"$data/myid")" = "$id" ] && has_data
@@ -586,7 +590,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 8e6bffd8f9
+    ensembled.dev/applied: e73bbd620d
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -594,7 +598,7 @@ metadata:
     app.kubernetes.io/managed-by: ensembled-adoption
     app.kubernetes.io/name: zookeeper
     ensembled.dev/ensemble: kafka
-  name: kafka-config-5521284664
+  name: kafka-config-e93ce814b7
   namespace: streaming
 ---
 apiVersion: v1
@@ -744,7 +748,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: c12b02b283
+    ensembled.dev/applied: 7846022971
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -771,12 +775,12 @@ spec:
         argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "conf,logs,tmp"
         ensembled.dev/aspect-client-tls: ed48946de7
-        ensembled.dev/aspect-config: 8e59e812e8
+        ensembled.dev/aspect-config: 6fe202c105
         ensembled.dev/aspect-credentials: b0efbbc430
         ensembled.dev/aspect-image: 4e34561843
         ensembled.dev/aspect-jvm: 6edf997230
         ensembled.dev/aspect-resources: 8bd2115def
-        ensembled.dev/aspect-template: f115c03fab
+        ensembled.dev/aspect-template: cadfc5cf6e
         kustomize.toolkit.fluxcd.io/prune: disabled
         kustomize.toolkit.fluxcd.io/reconcile: disabled
         prometheus.io/path: /metrics
@@ -810,6 +814,10 @@ spec:
           value: -Xms512m -Xmx512m -XX:+ExitOnOutOfMemoryError -Dsun.net.inetaddr.ttl=1 -Dsun.net.inetaddr.negative.ttl=0
         - name: ENSEMBLED_ENSEMBLE
           value: streaming/kafka
+        - name: ENSEMBLED_POD_UID
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.uid
         - name: ENSEMBLED_DATALOG
           value: /data
         - name: ENSEMBLED_FIRST_ID
@@ -907,7 +915,7 @@ spec:
       - emptyDir: {}
         name: tmp
       - configMap:
-          name: kafka-config-5521284664
+          name: kafka-config-e93ce814b7
         name: ensembled-config
       - downwardAPI:
           items:

@@ -313,7 +313,8 @@ data:
     #   bootstrap  start with an empty database, together with the other bootstrap members
     #   join       put the data on the disk aside, and sync with the leader
     #   restore    take the data on the disk, which was restored from the ensemble that is named after this word
-    # The start permit is an annotation of the pod; its first line is one of these words, the others are the membership.
+    # The start permit is an annotation of the pod. Its first line is one of these words, then follows the membership, and a comment
+    # with the UID of the pod: backup tools re-create pods with their annotations, and a permit must not hold for the copy.
     set -euo pipefail
 
     readonly given=${ENSEMBLED_CONFIG:-/ensembled}
@@ -330,10 +331,11 @@ data:
     readonly wait_seconds=${ENSEMBLED_WAIT_SECONDS:-10}
     readonly first_id=${ENSEMBLED_FIRST_ID:-1}
     readonly ensemble=${ENSEMBLED_ENSEMBLE:?the ensemble that this server belongs to}
+    readonly pod=${ENSEMBLED_POD_UID:?the UID of this pod}
     readonly home=$data/ensembled
     readonly unreadable=$home/unreadable
-    # Kept for as long as the pod exists, so not on the volume.
-    readonly used=$conf/ensembled-start-permit-used
+    # Kept for as long as the pod exists, so not on the volume. Backup tools may restore this directory into another pod, too.
+    readonly used=$conf/ensembled-start-permit-used-$pod
 
     # Exit codes, which ensembled reads.
     readonly BLANK=81 FOREIGN=82 CORRUPT=83
@@ -365,9 +367,11 @@ data:
         id=$((10#$ordinal + first_id))
     }
 
+    has_permit() { grep -qsxF "# pod $pod" "$permit"; }
+
     permitted_to() {
         local how=
-        if [ -s "$permit" ]; then read -r how <"$permit" || true; fi
+        if has_permit; then read -r how <"$permit" || true; fi
         [ "$how" = "$1" ]
     }
 
@@ -417,7 +421,7 @@ data:
     # Only for a volume of the ensemble that the permit names.
     newly_permitted_to_restore() {
         local how='' former=''
-        if [ -e "$used" ] || [ ! -s "$permit" ] || [ ! -s "$home/ensemble" ]; then return 1; fi
+        if [ -e "$used" ] || ! has_permit || [ ! -s "$home/ensemble" ]; then return 1; fi
         read -r how former <"$permit" || true
         [ "$how" = restore ] && [ "$former" = "$(tr -d '[:space:]' <"$home/ensemble")" ] &&
             [ "$(tr -d '[:space:]' <"$data/myid")" = "$id" ] && has_data
@@ -547,7 +551,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 3b4f048195
+    ensembled.dev/applied: 129a568abe
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -555,7 +559,7 @@ metadata:
     app.kubernetes.io/instance: kafka
     app.kubernetes.io/managed-by: ensembled
     app.kubernetes.io/name: zookeeper
-  name: kafka-config-68370866b3
+  name: kafka-config-6c4d4dbc6a
   namespace: streaming
 ---
 apiVersion: v1
@@ -650,7 +654,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 3b0371d0af
+    ensembled.dev/applied: f8c29f060e
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -677,12 +681,12 @@ spec:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "conf,logs,tmp"
-        ensembled.dev/aspect-config: 68370866b3
+        ensembled.dev/aspect-config: 6c4d4dbc6a
         ensembled.dev/aspect-credentials: b0efbbc430
         ensembled.dev/aspect-image: 96bbbf8281
         ensembled.dev/aspect-jvm: 7f99616fda
         ensembled.dev/aspect-resources: efa697f062
-        ensembled.dev/aspect-template: e9b6a656b1
+        ensembled.dev/aspect-template: 1f37f3dc89
         kustomize.toolkit.fluxcd.io/prune: disabled
         kustomize.toolkit.fluxcd.io/reconcile: disabled
         prometheus.io/scrape: "true"
@@ -715,6 +719,10 @@ spec:
           value: -Xms1024m -Xmx1024m -XX:+ExitOnOutOfMemoryError -Dsun.net.inetaddr.ttl=1 -Dsun.net.inetaddr.negative.ttl=0 -XX:+UseZGC
         - name: ENSEMBLED_ENSEMBLE
           value: streaming/kafka
+        - name: ENSEMBLED_POD_UID
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.uid
         image: registry.example.com/zookeeper:3.9.5
         name: zookeeper
         ports:
@@ -823,7 +831,7 @@ spec:
       - emptyDir: {}
         name: tmp
       - configMap:
-          name: kafka-config-68370866b3
+          name: kafka-config-6c4d4dbc6a
         name: ensembled-config
       - downwardAPI:
           items:

@@ -313,7 +313,8 @@ data:
     #   bootstrap  start with an empty database, together with the other bootstrap members
     #   join       put the data on the disk aside, and sync with the leader
     #   restore    take the data on the disk, which was restored from the ensemble that is named after this word
-    # The start permit is an annotation of the pod; its first line is one of these words, the others are the membership.
+    # The start permit is an annotation of the pod. Its first line is one of these words, then follows the membership, and a comment
+    # with the UID of the pod: backup tools re-create pods with their annotations, and a permit must not hold for the copy.
     set -euo pipefail
 
     readonly given=${ENSEMBLED_CONFIG:-/ensembled}
@@ -330,10 +331,11 @@ data:
     readonly wait_seconds=${ENSEMBLED_WAIT_SECONDS:-10}
     readonly first_id=${ENSEMBLED_FIRST_ID:-1}
     readonly ensemble=${ENSEMBLED_ENSEMBLE:?the ensemble that this server belongs to}
+    readonly pod=${ENSEMBLED_POD_UID:?the UID of this pod}
     readonly home=$data/ensembled
     readonly unreadable=$home/unreadable
-    # Kept for as long as the pod exists, so not on the volume.
-    readonly used=$conf/ensembled-start-permit-used
+    # Kept for as long as the pod exists, so not on the volume. Backup tools may restore this directory into another pod, too.
+    readonly used=$conf/ensembled-start-permit-used-$pod
 
     # Exit codes, which ensembled reads.
     readonly BLANK=81 FOREIGN=82 CORRUPT=83
@@ -365,9 +367,11 @@ data:
         id=$((10#$ordinal + first_id))
     }
 
+    has_permit() { grep -qsxF "# pod $pod" "$permit"; }
+
     permitted_to() {
         local how=
-        if [ -s "$permit" ]; then read -r how <"$permit" || true; fi
+        if has_permit; then read -r how <"$permit" || true; fi
         [ "$how" = "$1" ]
     }
 
@@ -417,7 +421,7 @@ data:
     # Only for a volume of the ensemble that the permit names.
     newly_permitted_to_restore() {
         local how='' former=''
-        if [ -e "$used" ] || [ ! -s "$permit" ] || [ ! -s "$home/ensemble" ]; then return 1; fi
+        if [ -e "$used" ] || ! has_permit || [ ! -s "$home/ensemble" ]; then return 1; fi
         read -r how former <"$permit" || true
         [ "$how" = restore ] && [ "$former" = "$(tr -d '[:space:]' <"$home/ensemble")" ] &&
             [ "$(tr -d '[:space:]' <"$data/myid")" = "$id" ] && has_data
@@ -546,7 +550,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: b5cef2f67b
+    ensembled.dev/applied: 2506fecab5
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -554,7 +558,7 @@ metadata:
     app.kubernetes.io/instance: kafka
     app.kubernetes.io/managed-by: ensembled
     app.kubernetes.io/name: zookeeper
-  name: kafka-config-a67ff42072
+  name: kafka-config-e63845cd4f
   namespace: streaming
 ---
 apiVersion: v1
@@ -649,7 +653,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 20af354b29
+    ensembled.dev/applied: abea5e42c4
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -676,12 +680,12 @@ spec:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "conf,logs,tmp"
-        ensembled.dev/aspect-config: a67ff42072
+        ensembled.dev/aspect-config: e63845cd4f
         ensembled.dev/aspect-credentials: b0efbbc430
         ensembled.dev/aspect-image: 4e34561843
         ensembled.dev/aspect-jvm: 6edf997230
         ensembled.dev/aspect-resources: 8bd2115def
-        ensembled.dev/aspect-template: ce36847b02
+        ensembled.dev/aspect-template: ad9a9d5747
         kustomize.toolkit.fluxcd.io/prune: disabled
         kustomize.toolkit.fluxcd.io/reconcile: disabled
       labels:
@@ -712,6 +716,10 @@ spec:
           value: -Xms512m -Xmx512m -XX:+ExitOnOutOfMemoryError -Dsun.net.inetaddr.ttl=1 -Dsun.net.inetaddr.negative.ttl=0
         - name: ENSEMBLED_ENSEMBLE
           value: streaming/kafka
+        - name: ENSEMBLED_POD_UID
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.uid
         image: docker.io/library/zookeeper:3.9.5
         name: zookeeper
         ports:
@@ -798,7 +806,7 @@ spec:
       - emptyDir: {}
         name: tmp
       - configMap:
-          name: kafka-config-a67ff42072
+          name: kafka-config-e63845cd4f
         name: ensembled-config
       - downwardAPI:
           items:

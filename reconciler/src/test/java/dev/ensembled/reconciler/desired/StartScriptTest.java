@@ -125,7 +125,7 @@ class StartScriptTest extends StartScriptFixture {
 
         assertThat(read("data/version-2/snapshot.0")).isEqualTo("kept");
         assertThat(read("data/ensembled/ensemble")).isEqualTo(ENSEMBLE + "\n");
-        assertThat(read("data/ensembled/zoo.cfg.dynamic")).isEqualTo("server.1=a\nserver.3=c\n" + FOR_POD);
+        assertThat(read("data/ensembled/zoo.cfg.dynamic")).isEqualTo("server.1=a\nserver.3=c\n");
         // From then on, the membership that the server has seen counts.
         write("data/ensembled/zoo.cfg.dynamic.100000000", "server.3=later\n");
         run("kafka-2");
