@@ -25,7 +25,7 @@ spec:
               No healthy member is restarted until the cause is gone.
             runbook: docs/runbooks/EnsembleStalled.md
 
-        # An ensemble that is being created never had a leader.
+        # An ensemble that is being created never had a leader. The value is NaN while the daemon cannot read members that are ready.
         - alert: EnsembleNotAvailable
           expr: |-
             max by (ensemble_namespace, ensemble) (ensembled_ensemble_condition{type="Available"}) == 0
@@ -40,38 +40,31 @@ spec:
               ZooKeeper serves no client.
             runbook: docs/runbooks/EnsembleNotAvailable.md
 
+        # A member that a rollout restarts is down only after its progress deadline.
         - alert: EnsembleMemberUnhealthy
-          expr: |-
-            (
-              max by (ensemble_namespace, ensemble) (ensembled_members)
-              - max by (ensemble_namespace, ensemble) (ensembled_members_healthy)
-            ) > 0
-            unless
-            max by (ensemble_namespace, ensemble) (ensembled_unapplied_spec_age_seconds) > 0
+          expr: max by (ensemble_namespace, ensemble) (ensembled_members_down) > 0
           for: 15m
           labels: {severity: warning}
           annotations:
-            summary: "{{ $labels.ensemble_namespace }}/{{ $labels.ensemble }} has unhealthy members, and no rollout is in progress"
+            summary: "{{ $labels.ensemble_namespace }}/{{ $labels.ensemble }} has unhealthy members"
             description: >-
               Unhealthy members of {{ $labels.ensemble_namespace }}/{{ $labels.ensemble }}: {{ $value }}. Expected: each
               member serves, and its pod is ready.
             runbook: docs/runbooks/EnsembleMemberUnhealthy.md
 
-        # The gates window and soak open at a time that the spec states; the two hours begin then.
+        # The gates window and soak open at a time that the spec states; the time before that does not count.
         - alert: EnsembleRolloutTakesLong
           expr: |-
-            max by (ensemble_namespace, ensemble) (ensembled_unapplied_spec_age_seconds) > 7200
+            max by (ensemble_namespace, ensemble) (ensembled_unapplied_spec_active_seconds) > 7200
             unless
             max by (ensemble_namespace, ensemble) (ensembled_ensemble_condition{type="Stalled"}) == 1
-            unless
-            max by (ensemble_namespace, ensemble) (max_over_time(ensembled_gate{gate=~"window|soak"}[2h])) == 1
           for: 5m
           labels: {severity: warning}
           annotations:
             summary: "The rollout of {{ $labels.ensemble_namespace }}/{{ $labels.ensemble }} takes long"
             description: >-
               The newest spec of {{ $labels.ensemble_namespace }}/{{ $labels.ensemble }} has been rolled out for
-              {{ $value | humanizeDuration }}. Expected: less than 2 hours.
+              {{ $value | humanizeDuration }}, not counting windows and the soak period. Expected: less than 2 hours.
               {{ with query (printf "max by (gate) (ensembled_gate{ensemble_namespace=%q,ensemble=%q}) == 1" $labels.ensemble_namespace $labels.ensemble) }}Closed gate: {{ . | first | label "gate" }}.{{ else }}No gate is closed.{{ end }}
             runbook: docs/runbooks/EnsembleRolloutTakesLong.md
 
@@ -220,7 +213,7 @@ spec:
           annotations:
             summary: "No replica of the daemon leads"
             description: >-
-              Replicas of the daemon in {{ $labels.namespace }} run, and none of them leads. Expected: a leader within 20 seconds.
+              Replicas of the daemon in {{ $labels.namespace }} run, and none of them leads and acts. Expected: a leader within 20 seconds.
               ZooKeeper keeps serving, but no rollout continues and no failed member is replaced.
             runbook: docs/runbooks/EnsembledHasNoLeader.md
 
@@ -245,3 +238,13 @@ spec:
               Notifications for the receiver {{ $labels.receiver }} (daemon in {{ $labels.namespace }}) that are not delivered
               yet: {{ $value }}. Each is dropped after one hour.
             runbook: docs/runbooks/EnsembledNotificationsNotDelivered.md
+
+        - alert: EnsembledNotificationsDropped
+          expr: sum by (namespace, receiver) (increase(ensembled_notifications_dropped_total[1h])) > 0
+          labels: {severity: warning}
+          annotations:
+            summary: "Notifications to the receiver {{ $labels.receiver }} were dropped"
+            description: >-
+              Notifications for the receiver {{ $labels.receiver }} (daemon in {{ $labels.namespace }}) were dropped in the last
+              hour, and will never be delivered. The log of the daemon names them.
+            runbook: docs/runbooks/EnsembledNotificationsDropped.md

@@ -132,35 +132,28 @@ tests:
                 serves no client.
               runbook: docs/runbooks/EnsembleNotAvailable.md
 
-  - name: an unhealthy member, without and with a rollout
+  - name: availability that is unknown
     interval: 30s
     input_series:
-      # Without an age, as before its first cycle.
-      - series: ensembled_members{ensemble_namespace="streaming",ensemble="kafka",instance="a",pod="a"}
-        values: 3x60
-      - series: ensembled_members_healthy{ensemble_namespace="streaming",ensemble="kafka",instance="a",pod="a"}
-        values: 3x4 2x56
-      # Not for 15 minutes.
-      - series: ensembled_members{ensemble_namespace="streaming",ensemble="hbase",instance="a",pod="a"}
-        values: 3x60
-      - series: ensembled_members_healthy{ensemble_namespace="streaming",ensemble="hbase",instance="a",pod="a"}
-        values: 2x20 3 2x20 3x20
-      - series: ensembled_unapplied_spec_age_seconds{ensemble_namespace="streaming",ensemble="hbase",instance="a",pod="a"}
-        values: 0x60
-      # Its members are restarted one by one.
-      - series: ensembled_members{ensemble_namespace="streaming",ensemble="solr",instance="a",pod="a"}
-        values: 5x60
-      - series: ensembled_members_healthy{ensemble_namespace="streaming",ensemble="solr",instance="a",pod="a"}
-        values: 4x60
-      - series: ensembled_unapplied_spec_age_seconds{ensemble_namespace="streaming",ensemble="solr",instance="a",pod="a"}
+      - series: ensembled_ensemble_condition{type="Available",ensemble_namespace="streaming",ensemble="kafka",instance="a",pod="a"}
+        values: 1x4 NaN+0x40
+      - series: ensembled_ensemble_bootstrapped{ensemble_namespace="streaming",ensemble="kafka",instance="a",pod="a"}
+        values: 1x44
+    alert_rule_test:
+      - alertname: EnsembleNotAvailable
+        eval_time: 20m
+        exp_alerts: []
+
+  - name: members that are down, also while a change is blocked
+    interval: 30s
+    input_series:
+      - series: ensembled_members_down{ensemble_namespace="streaming",ensemble="kafka",instance="a",pod="a"}
+        values: 0x4 1x56
+      - series: ensembled_unapplied_spec_age_seconds{ensemble_namespace="streaming",ensemble="kafka",instance="a",pod="a"}
         values: 1+30x60
-      # Done, and two members are not back.
-      - series: ensembled_members{ensemble_namespace="streaming",ensemble="pulsar",instance="a",pod="a"}
-        values: 5x60
-      - series: ensembled_members_healthy{ensemble_namespace="streaming",ensemble="pulsar",instance="a",pod="a"}
-        values: 3x60
-      - series: ensembled_unapplied_spec_age_seconds{ensemble_namespace="streaming",ensemble="pulsar",instance="a",pod="a"}
-        values: 0x60
+      # Not for 15 minutes.
+      - series: ensembled_members_down{ensemble_namespace="streaming",ensemble="hbase",instance="a",pod="a"}
+        values: 1x20 0 1x20 0x20
     alert_rule_test:
       - alertname: EnsembleMemberUnhealthy
         eval_time: 14m
@@ -170,42 +163,32 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, ensemble_namespace: streaming, ensemble: kafka}
             exp_annotations:
-              summary: streaming/kafka has unhealthy members, and no rollout is in progress
+              summary: streaming/kafka has unhealthy members
               description: "Unhealthy members of streaming/kafka: 1. Expected: each member serves, and its pod is ready."
-              runbook: docs/runbooks/EnsembleMemberUnhealthy.md
-          - exp_labels: {severity: warning, ensemble_namespace: streaming, ensemble: pulsar}
-            exp_annotations:
-              summary: streaming/pulsar has unhealthy members, and no rollout is in progress
-              description: "Unhealthy members of streaming/pulsar: 2. Expected: each member serves, and its pod is ready."
               runbook: docs/runbooks/EnsembleMemberUnhealthy.md
 
   - name: rollouts of 2 hours and more
     interval: 1m
     input_series:
-      - series: ensembled_unapplied_spec_age_seconds{ensemble_namespace="streaming",ensemble="kafka",instance="a",pod="a"}
+      - series: ensembled_unapplied_spec_active_seconds{ensemble_namespace="streaming",ensemble="kafka",instance="a",pod="a"}
         values: 0+60x180
       - series: ensembled_gate{gate="budget",waits_for="controllers",ensemble_namespace="streaming",ensemble="kafka",instance="a",pod="a"}
         values: 1x180
       - series: ensembled_ensemble_condition{type="Stalled",ensemble_namespace="streaming",ensemble="kafka",instance="a",pod="a"}
         values: 0x180
       # Stalled: EnsembleStalled fires.
-      - series: ensembled_unapplied_spec_age_seconds{ensemble_namespace="streaming",ensemble="solr",instance="a",pod="a"}
+      - series: ensembled_unapplied_spec_active_seconds{ensemble_namespace="streaming",ensemble="solr",instance="a",pod="a"}
         values: 0+60x180
       - series: ensembled_ensemble_condition{type="Stalled",ensemble_namespace="streaming",ensemble="solr",instance="a",pod="a"}
         values: 1x180
       # Waits for its maintenance window.
       - series: ensembled_unapplied_spec_age_seconds{ensemble_namespace="streaming",ensemble="hbase",instance="a",pod="a"}
         values: 0+60x180
-      - series: ensembled_gate{gate="window",waits_for="people",ensemble_namespace="streaming",ensemble="hbase",instance="a",pod="a"}
-        values: 1x180
+      - series: ensembled_unapplied_spec_active_seconds{ensemble_namespace="streaming",ensemble="hbase",instance="a",pod="a"}
+        values: 0x180
       # Done after an hour.
-      - series: ensembled_unapplied_spec_age_seconds{ensemble_namespace="streaming",ensemble="pulsar",instance="a",pod="a"}
+      - series: ensembled_unapplied_spec_active_seconds{ensemble_namespace="streaming",ensemble="pulsar",instance="a",pod="a"}
         values: 0+60x60 0x120
-      # The window was closed before.
-      - series: ensembled_unapplied_spec_age_seconds{ensemble_namespace="streaming",ensemble="nifi",instance="a",pod="a"}
-        values: 0+60x180
-      - series: ensembled_gate{gate="window",waits_for="people",ensemble_namespace="streaming",ensemble="nifi",instance="a",pod="a"}
-        values: 1x30 0x150
     alert_rule_test:
       - alertname: EnsembleRolloutTakesLong
         eval_time: 2h
@@ -217,15 +200,30 @@ tests:
             exp_annotations:
               summary: The rollout of streaming/kafka takes long
               description: >-
-                The newest spec of streaming/kafka has been rolled out for 2h 50m 0s. Expected: less than 2 hours. Closed
-                gate: budget.
+                The newest spec of streaming/kafka has been rolled out for 2h 50m 0s, not counting windows and the soak period.
+                Expected: less than 2 hours. Closed gate: budget.
               runbook: docs/runbooks/EnsembleRolloutTakesLong.md
-          - exp_labels: {severity: warning, ensemble_namespace: streaming, ensemble: nifi}
+
+  - name: a rollout that does not end in a daily window of 90 minutes
+    interval: 5m
+    input_series:
+      - series: ensembled_unapplied_spec_active_seconds{ensemble_namespace="streaming",ensemble="kafka",instance="a",pod="a"}
+        values: 0+300x18 5400x269 5700+300x17 10800x24
+      - series: ensembled_gate{gate="window",waits_for="people",ensemble_namespace="streaming",ensemble="kafka",instance="a",pod="a"}
+        values: 0x17 1x269 0x17 1x24
+    alert_rule_test:
+      - alertname: EnsembleRolloutTakesLong
+        eval_time: 23h
+        exp_alerts: []
+      - alertname: EnsembleRolloutTakesLong
+        eval_time: 26h
+        exp_alerts:
+          - exp_labels: {severity: warning, ensemble_namespace: streaming, ensemble: kafka}
             exp_annotations:
-              summary: The rollout of streaming/nifi takes long
+              summary: The rollout of streaming/kafka takes long
               description: >-
-                The newest spec of streaming/nifi has been rolled out for 2h 50m 0s. Expected: less than 2 hours. No gate is
-                closed.
+                The newest spec of streaming/kafka has been rolled out for 3h 0m 0s, not counting windows and the soak period.
+                Expected: less than 2 hours. Closed gate: window.
               runbook: docs/runbooks/EnsembleRolloutTakesLong.md
 
   - name: reconcile cycles that fail
@@ -564,7 +562,7 @@ tests:
             exp_annotations:
               summary: No replica of the daemon leads
               description: >-
-                Replicas of the daemon in ensembled-system run, and none of them leads. Expected: a leader within 20 seconds.
+                Replicas of the daemon in ensembled-system run, and none of them leads and acts. Expected: a leader within 20 seconds.
                 ZooKeeper keeps serving, but no rollout continues and no failed member is replaced.
               runbook: docs/runbooks/EnsembledHasNoLeader.md
 
@@ -606,3 +604,23 @@ tests:
                 Notifications for the receiver ops (daemon in ensembled-system) that are not delivered yet: 2. Each is dropped
                 after one hour.
               runbook: docs/runbooks/EnsembledNotificationsNotDelivered.md
+
+  - name: a notification that its receiver rejects at once
+    interval: 1m
+    input_series:
+      - series: ensembled_notifications_dropped_total{receiver="ops",instance="a",pod="a",namespace="ensembled-system"}
+        values: 0x9 1x90
+    alert_rule_test:
+      - alertname: EnsembledNotificationsDropped
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: ensembled-system, receiver: ops}
+            exp_annotations:
+              summary: Notifications to the receiver ops were dropped
+              description: >-
+                Notifications for the receiver ops (daemon in ensembled-system) were dropped in the last hour, and will never be
+                delivered. The log of the daemon names them.
+              runbook: docs/runbooks/EnsembledNotificationsDropped.md
+      - alertname: EnsembledNotificationsDropped
+        eval_time: 80m
+        exp_alerts: []

@@ -110,6 +110,15 @@ public record Summary(State state, Optional<Gate> gate, String reason, String si
                 .map(source -> SafeText.of(source.state() + ": " + source.message()));
     }
 
+    /** Returns why the change of the spec is rejected; empty if it is not, or if the reason of this summary says so already. */
+    public Optional<String> rejection(ReportedEnsemble ensemble) {
+        return ensemble.status()
+                .condition("ChangeRejected")
+                .filter(rejected -> state != State.PENDING)
+                .map(rejected -> SafeText.of(rejected.message()))
+                .filter(message -> !reason.contains(message));
+    }
+
     /** Whether a person must act, or decide, before it goes on. */
     public static boolean needsAPerson(ReportedEnsemble ensemble) {
         State state = of(ensemble).state();

@@ -106,6 +106,11 @@ public final class Driver implements AutoCloseable {
         scheduleAll();
     }
 
+    /** Whether it acts: a replica that has won the election first reads the whole store. */
+    public boolean leads() {
+        return leads;
+    }
+
     /** Schedules a cycle for an ensemble that changed. */
     public void changed(EnsembleId id) {
         queue.add(id, Duration.ZERO);

@@ -13,6 +13,7 @@ import java.util.Optional;
  *     is known of the ensemble
  * @param failure why the cycles after it failed; empty if the last one succeeded
  * @param since when the cycles began to fail, or when the result was obtained
+ * @param ended when the last cycle ended, successful or not
  * @param succeeded when the last successful cycle ended; empty before the first one
  * @param took how long the last cycle took, successful or not
  * @param heldSince since when the gate that holds the ensemble has been closed; empty if none does
@@ -21,6 +22,7 @@ public record ReconcileResult(
         Optional<ReconcileCycle.Result> result,
         Optional<String> failure,
         Instant since,
+        Instant ended,
         Optional<Instant> succeeded,
         Duration took,
         Optional<Instant> heldSince) {
@@ -37,7 +39,7 @@ public record ReconcileResult(
         Optional<Instant> heldSince = gate.map(closed -> before.filter(latest -> latest.heldBy(closed))
                 .flatMap(ReconcileResult::heldSince)
                 .orElse(now));
-        return new ReconcileResult(Optional.of(result), Optional.empty(), now, Optional.of(now), took, heldSince);
+        return new ReconcileResult(Optional.of(result), Optional.empty(), now, now, Optional.of(now), took, heldSince);
     }
 
     private boolean heldBy(Gate gate) {
@@ -70,6 +72,7 @@ public record ReconcileResult(
                 known,
                 Optional.of(failure),
                 since,
+                now,
                 before.flatMap(ReconcileResult::succeeded),
                 took,
                 before.flatMap(ReconcileResult::heldSince));

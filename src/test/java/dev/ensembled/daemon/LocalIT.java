@@ -163,7 +163,8 @@ class LocalIT {
                         "ensembled_restart_seconds_count{phase=\"proven\"} 3",
                         "ensembled_ensemble_condition" + production + ",type=\"Ready\"} 1.0",
                         "ensembled_members_healthy" + production + "} 3.0",
-                        "ensembled_notification_queue_depth{receiver=\"test\"} 0.0");
+                        "ensembled_notification_queue_depth{receiver=\"test\"} 0.0",
+                        "ensembled_notifications_dropped_total{receiver=\"test\"} 0.0");
         daemon.members("production").forEach((id, member) -> assertThat(metrics)
                 .contains("ensembled_member_role" + production + ",member=\"" + id + "\",role=\"" + member.role()
                         + "\"} 1.0"));

@@ -117,6 +117,7 @@ class ReplicaQuarkusTest {
         ELECTION.win();
         eventually(() -> get("/q/health/ready").contains("cannot take over yet: the right to list is missing"));
         assertThat(get("/")).contains("The daemon is not ready: cannot take over yet");
+        assertThat(get("/metrics")).contains("ensembled_leader 0.0");
         assertThat(STORE.statuses).hasValue(0);
 
         // When it can, then it acts, and reads Git itself

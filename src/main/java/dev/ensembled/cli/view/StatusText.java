@@ -63,6 +63,7 @@ public final class StatusText {
             add("see", gate.docs());
         });
         command.ifPresent(text -> add("command", text));
+        summary.rejection(ensemble).ifPresent(text -> add("rejected", text));
     }
 
     private static String waitsFor(Gate gate) {

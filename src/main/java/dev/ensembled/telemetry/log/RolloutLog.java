@@ -108,6 +108,18 @@ public final class RolloutLog implements ProgressListener {
     }
 
     @Override
+    public void changeRejected(Subject subject, String message) {
+        entry("change rejected", subject).with(LogKey.REASON, message).warn(LOG);
+    }
+
+    @Override
+    public void rejectionEnded(Subject subject, Duration rejectedFor) {
+        entry("change no longer rejected", subject)
+                .with(LogKey.MS, rejectedFor.toMillis())
+                .info(LOG);
+    }
+
+    @Override
     public void degraded(Subject subject, String reason) {
         entry("ensemble degraded", subject).with(LogKey.REASON, reason).warn(LOG);
     }

@@ -63,8 +63,8 @@ public class DaemonMetrics {
     }
 
     private void queues() {
-        Gauge.builder("ensembled.leader", leadership, each -> each.mayAct() ? 1 : 0)
-                .description("1 if this replica leads and may act, otherwise 0.")
+        Gauge.builder("ensembled.leader", leadership, each -> each.mayAct() && driver.leads() ? 1 : 0)
+                .description("1 if this replica leads and has begun to act, otherwise 0.")
                 .register(registry);
         Gauge.builder("ensembled.queue.depth", driver, Driver::waiting)
                 .description("Ensembles that are due and wait for a worker.")
@@ -83,6 +83,12 @@ public class DaemonMetrics {
                         "ensembled.notification.queue.depth", notifier, each -> each.waiting()
                                 .getOrDefault(receiver, 0))
                 .description("Notifications that are not delivered yet.")
+                .tag("receiver", receiver)
+                .register(registry));
+        notifier.dropped().keySet().forEach(receiver -> FunctionCounter.builder(
+                        "ensembled.notifications.dropped", notifier, each -> each.dropped()
+                                .getOrDefault(receiver, 0L))
+                .description("Notifications that will never be delivered: rejected, too old, or too many waited.")
                 .tag("receiver", receiver)
                 .register(registry));
     }

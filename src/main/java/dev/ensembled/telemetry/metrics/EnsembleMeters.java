@@ -7,6 +7,8 @@ import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Server.Serving;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
@@ -31,7 +33,14 @@ final class EnsembleMeters {
 
     private static final double MILLIS = 1000;
     private static final List<String> CONDITIONS = List.of(
-            "Ready", "Reconciling", "Stalled", "Available", "CertificateExpiring", "VolumeFilling", "BackupFailing");
+            "Ready",
+            "Reconciling",
+            "Stalled",
+            "Available",
+            "ChangeRejected",
+            "CertificateExpiring",
+            "VolumeFilling",
+            "BackupFailing");
 
     private final MeterRegistry registry;
     private final List<Meter> meters = new ArrayList<>();
@@ -52,9 +61,9 @@ final class EnsembleMeters {
         for (String type : CONDITIONS) {
             gauge(
                     "ensembled.ensemble.condition",
-                    "1 while the condition of the ensemble is True, else 0.",
+                    "1 while the condition of the ensemble is True, NaN while it is Unknown, else 0.",
                     tags.and("type", type),
-                    result -> result.status().isTrue(type) ? 1 : 0);
+                    result -> condition(result.status(), type));
         }
         gauge(
                 "ensembled.ensemble.bootstrapped",
@@ -164,6 +173,14 @@ final class EnsembleMeters {
                 .description(description)
                 .tags(tags)
                 .register(registry));
+    }
+
+    private static double condition(EnsembleStatus status, String type) {
+        return switch (status.condition(type).map(Condition::status).orElse("False")) {
+            case "True" -> 1;
+            case "Unknown" -> Double.NaN;
+            default -> 0;
+        };
     }
 
     private static Tags member(int id) {

@@ -23,10 +23,13 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /** Counts what rollouts do, by ensemble; what restarts take, for all ensembles together. Thread-safe. */
 public final class RolloutMetrics implements ProgressListener {
@@ -70,7 +73,9 @@ public final class RolloutMetrics implements ProgressListener {
         private final Queue<Meter> meters = new ConcurrentLinkedQueue<>();
         private final Map<Gate, GateTime> gates = new ConcurrentHashMap<>();
         private final Timer rollouts;
-        private volatile Optional<Instant> acceptedAt = Optional.empty();
+        private final AtomicInteger down = new AtomicInteger();
+        private Optional<Instant> acceptedAt = Optional.empty();
+        private double scheduledBefore;
 
         OfEnsemble(EnsembleId id) {
             this.tags = EnsembleTags.of(id);
@@ -78,14 +83,45 @@ public final class RolloutMetrics implements ProgressListener {
                     .description("Duration of the rollouts that are done.")
                     .tags(tags)
                     .register(registry));
-            added(Gauge.builder("ensembled.unapplied.spec.age", () -> acceptedAt
-                            .map(since ->
-                                    Duration.between(since, clock.instant()).toMillis() / MILLIS)
-                            .orElse(0.0))
+            added(Gauge.builder("ensembled.unapplied.spec.age", this::age)
                     .description("How long the newest spec has been rolled out; 0 if it is carried out.")
                     .baseUnit("seconds")
                     .tags(tags)
                     .register(registry));
+            added(Gauge.builder("ensembled.unapplied.spec.active", this::active)
+                    .description("The same time without the waits for a maintenance window and for the soak period.")
+                    .baseUnit("seconds")
+                    .tags(tags)
+                    .register(registry));
+            added(Gauge.builder("ensembled.members.down", down::get)
+                    .description("Members that are not healthy, without those that are expected to start or restart.")
+                    .tags(tags)
+                    .register(registry));
+        }
+
+        /** A spec is rolled out from this time on; empty if it is carried out. */
+        synchronized void accepted(Optional<Instant> at) {
+            acceptedAt = at;
+            scheduledBefore = scheduled();
+        }
+
+        private synchronized double age() {
+            return acceptedAt
+                    .map(since -> Duration.between(since, clock.instant()).toMillis() / MILLIS)
+                    .orElse(0.0);
+        }
+
+        private synchronized double active() {
+            return Math.max(0, age() - (scheduled() - scheduledBefore));
+        }
+
+        /** Seconds for which gates were closed that open at a time that the spec states. */
+        private double scheduled() {
+            return Stream.of(Gate.WINDOW, Gate.SOAK)
+                    .map(gates::get)
+                    .filter(Objects::nonNull)
+                    .mapToDouble(GateTime::seconds)
+                    .sum();
         }
 
         GateTime gate(Gate gate) {
@@ -143,12 +179,12 @@ public final class RolloutMetrics implements ProgressListener {
 
     @Override
     public void rolloutBegan(Subject subject, Instant at, boolean foundInProgress) {
-        of(subject).acceptedAt = Optional.of(clock.instant());
+        of(subject).accepted(Optional.of(clock.instant()));
     }
 
     @Override
     public void rolloutRetargeted(Subject subject) {
-        of(subject).acceptedAt = Optional.of(clock.instant());
+        of(subject).accepted(Optional.of(clock.instant()));
     }
 
     @Override
@@ -199,7 +235,12 @@ public final class RolloutMetrics implements ProgressListener {
     @Override
     public void rolloutDone(Subject subject, RolloutSummary summary) {
         of(subject).rollouts.record(summary.took());
-        of(subject).acceptedAt = Optional.empty();
+        of(subject).accepted(Optional.empty());
+    }
+
+    @Override
+    public void membersDown(Subject subject, int members) {
+        of(subject).down.set(members);
     }
 
     @Override

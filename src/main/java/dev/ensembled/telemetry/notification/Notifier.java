@@ -51,6 +51,11 @@ public final class Notifier implements AutoCloseable {
         return queues.stream().collect(Collectors.toMap(ReceiverQueue::receiver, ReceiverQueue::waiting));
     }
 
+    /** Returns how many notifications were given up, by the names of the receivers. */
+    public Map<String, Long> dropped() {
+        return queues.stream().collect(Collectors.toMap(ReceiverQueue::receiver, ReceiverQueue::dropped));
+    }
+
     @Override
     public void close() {
         queues.forEach(ReceiverQueue::close);

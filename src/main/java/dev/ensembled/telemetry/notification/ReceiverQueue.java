@@ -7,6 +7,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jboss.logging.Logger;
 
 /**
@@ -24,6 +25,7 @@ final class ReceiverQueue implements AutoCloseable {
     private final Duration oldest;
     private final Clock clock;
     private final BlockingQueue<Notification> waiting = new ArrayBlockingQueue<>(MOST_WAITING);
+    private final AtomicLong dropped = new AtomicLong();
     private final Thread thread;
     private volatile boolean delivering;
     private boolean failing;
@@ -48,9 +50,9 @@ final class ReceiverQueue implements AutoCloseable {
     void add(Notification notification) {
         if (receiver.wants(notification)) {
             while (!waiting.offer(notification)) {
-                Notification dropped = waiting.poll();
-                if (dropped != null) {
-                    entry("notification dropped, since too many wait", dropped).warn(LOG);
+                Notification first = waiting.poll();
+                if (first != null) {
+                    drop("notification dropped, since too many wait", first).warn(LOG);
                 }
             }
         }
@@ -65,6 +67,10 @@ final class ReceiverQueue implements AutoCloseable {
         return waiting.size() + (delivering ? 1 : 0);
     }
 
+    long dropped() {
+        return dropped.get();
+    }
+
     private void run() {
         try {
             while (true) {
@@ -74,7 +80,7 @@ final class ReceiverQueue implements AutoCloseable {
                     deliver(next);
                 } catch (RuntimeException e) {
                     // A defect must not end the delivery of all others
-                    entry("notification dropped, since sending it failed", next).log(LOG, Logger.Level.ERROR, e);
+                    drop("notification dropped, since sending it failed", next).log(LOG, Logger.Level.ERROR, e);
                 } finally {
                     delivering = false;
                 }
@@ -94,7 +100,7 @@ final class ReceiverQueue implements AutoCloseable {
                     return;
                 }
                 case REFUSED -> {
-                    entry("notification refused by its receiver", notification)
+                    drop("notification refused by its receiver", notification)
                             .with(LogKey.REASON, result.why())
                             .warn(LOG);
                     return;
@@ -103,7 +109,7 @@ final class ReceiverQueue implements AutoCloseable {
             }
             boolean tooOld = !clock.instant().isBefore(notification.time().plus(oldest));
             if (tooOld) {
-                entry("notification dropped, since it could not be delivered in time", notification)
+                drop("notification dropped, since it could not be delivered in time", notification)
                         .with(LogKey.REASON, result.why())
                         .warn(LOG);
             }
@@ -139,7 +145,9 @@ final class ReceiverQueue implements AutoCloseable {
         }
     }
 
-    private LogEntry entry(String message, Notification notification) {
+    /** Counts a notification that is given up, and returns the entry for the log. */
+    private LogEntry drop(String message, Notification notification) {
+        dropped.incrementAndGet();
         return LogEntry.of(message)
                 .with(LogKey.RECEIVER, receiver.name())
                 .with(LogKey.ENSEMBLE, notification.ensemble())

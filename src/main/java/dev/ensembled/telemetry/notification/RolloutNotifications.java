@@ -10,18 +10,13 @@ import dev.ensembled.telemetry.progress.Subject;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 
 /** Turns the changes that matter to people who do not watch into notifications; docs/notifications.md lists them. */
 public final class RolloutNotifications implements ProgressListener {
-    /** The gates that a person or the clock opens while nothing is wrong. */
-    private static final Set<Gate> DECISIONS = EnumSet.of(Gate.APPROVAL, Gate.PAUSED, Gate.WINDOW);
-
     private final Consumer<Notification> receivers;
     private final Clock clock;
 
@@ -60,33 +55,47 @@ public final class RolloutNotifications implements ProgressListener {
     }
 
     @Override
-    public void gateClosed(Subject subject, ClosedGate gate, Optional<ClosedGate> before) {
-        Map<String, Object> details =
-                Map.of("gate", gate.gate().toString(), "docs", gate.gate().docs());
-        if (gate.stalled()) {
-            send(subject, Severity.ERROR, "rollout.stalled", "stalled: " + gate.reason(), details);
-            return;
-        }
-        before.ifPresent(one -> resumed(subject, one));
-        if (DECISIONS.contains(gate.gate())) {
-            send(subject, Severity.WARNING, "rollout.waiting", "waits: " + gate.reason(), details);
-        }
+    public void decisionAwaited(Subject subject, ClosedGate gate) {
+        send(subject, Severity.WARNING, "rollout.waiting", "waits: " + gate.reason(), details(gate.gate()));
     }
 
     @Override
-    public void gateOpened(Subject subject, ClosedGate gate, Duration closedFor) {
-        resumed(subject, gate);
+    public void stalled(Subject subject, ClosedGate gate) {
+        send(subject, Severity.ERROR, "rollout.stalled", "stalled: " + gate.reason(), details(gate.gate()));
     }
 
-    private void resumed(Subject subject, ClosedGate before) {
-        if (before.stalled()) {
-            send(
-                    subject,
-                    Severity.INFO,
-                    "rollout.resumed",
-                    "no longer stalled (" + before.gate() + ")",
-                    Map.of("gate", before.gate().toString()));
-        }
+    private static Map<String, Object> details(Gate gate) {
+        return Map.of("gate", gate.toString(), "docs", gate.docs());
+    }
+
+    @Override
+    public void resumed(Subject subject, Gate gate) {
+        send(
+                subject,
+                Severity.INFO,
+                "rollout.resumed",
+                "no longer stalled (" + gate + ")",
+                Map.of("gate", gate.toString()));
+    }
+
+    @Override
+    public void changeRejected(Subject subject, String message) {
+        send(subject, Severity.ERROR, "change.rejected", "change rejected: " + message, Map.of());
+    }
+
+    @Override
+    public void rejectionEnded(Subject subject, Duration rejectedFor) {
+        allClear(subject, "change.unblocked", "change no longer rejected", rejectedFor);
+    }
+
+    @Override
+    public void cyclesFail(Subject subject, String reason) {
+        send(subject, Severity.ERROR, "reconcile.failing", "reconciliation fails: " + reason, Map.of());
+    }
+
+    @Override
+    public void cyclesSucceed(Subject subject, Duration failedFor) {
+        allClear(subject, "reconcile.recovered", "reconciliation succeeds again", failedFor);
     }
 
     @Override
@@ -96,12 +105,11 @@ public final class RolloutNotifications implements ProgressListener {
 
     @Override
     public void healthyAgain(Subject subject, Duration degradedFor) {
-        send(
-                subject,
-                Severity.INFO,
-                "ensemble.healthy",
-                "healthy again after " + seconds(degradedFor),
-                Map.of("seconds", degradedFor.toSeconds()));
+        allClear(subject, "ensemble.healthy", "healthy again", degradedFor);
+    }
+
+    private void allClear(Subject subject, String type, String text, Duration lasted) {
+        send(subject, Severity.INFO, type, text + " after " + seconds(lasted), Map.of("seconds", lasted.toSeconds()));
     }
 
     @Override

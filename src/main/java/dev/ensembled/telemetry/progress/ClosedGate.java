@@ -3,6 +3,8 @@ package dev.ensembled.telemetry.progress;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.cycle.ReconcileCycle;
 import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -22,7 +24,16 @@ public record ClosedGate(Gate gate, boolean stalled, String reason, Instant sinc
                 .or(() -> result.decision()
                         .closedGate()
                         .map(gate -> new Found(gate, result.decision().reason())));
-        return found.map(closed -> new ClosedGate(closed.gate(), result.stalled(), closed.reason(), now));
+        return found.map(
+                closed -> new ClosedGate(closed.gate(), stallsBesideARejection(result.status()), closed.reason(), now));
+    }
+
+    /** Whether the ensemble is stalled for another reason than a rejected change, which stalls it whichever gate is closed. */
+    static boolean stallsBesideARejection(EnsembleStatus status) {
+        return status.isTrue("Stalled")
+                && !status.condition("Stalled")
+                        .map(Condition::message)
+                        .equals(status.condition("ChangeRejected").map(Condition::message));
     }
 
     /** Whether this is the same state, whatever the words of its reason are now. */

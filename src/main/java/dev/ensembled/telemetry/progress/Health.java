@@ -1,58 +1,169 @@
 package dev.ensembled.telemetry.progress;
 
 import dev.ensembled.reconciler.cycle.ReconcileCycle;
+import dev.ensembled.reconciler.rollout.Gate;
 import dev.ensembled.reconciler.rollout.WaitsFor;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.RolloutStatus;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 
 /**
- * Whether one ensemble is healthy. A member that a rollout restarts is no trouble; neither is a state that ends soon, such as
- * an election. Used by one thread at a time.
+ * What is wrong with one ensemble. Four facts are reported independently, each with its all-clear, so that none hides another: it is
+ * degraded, it is stalled, its change is rejected, its cycles fail. Used by one thread at a time.
  */
 final class Health {
+    /** Longer than an election takes, and a server needs to come back after a crash on a cluster that has room for it. */
+    private static final Duration DEGRADED_AFTER = Duration.ofSeconds(30);
+
+    /** Longer than a restart of the API server takes. */
+    private static final Duration FAILING_AFTER = Duration.ofMinutes(1);
+
     private final Consumer<Consumer<ProgressListener>> changes;
-    private final Duration degradedAfter;
-    private Instant since;
-    private boolean reported;
+    private final DownMembers members = new DownMembers();
+    private final Trouble degraded = new Trouble(DEGRADED_AFTER);
+    private final Trouble stalled = new Trouble(Duration.ZERO);
+    private final Trouble rejected = new Trouble(Duration.ZERO);
+    private final Trouble failing = new Trouble(FAILING_AFTER);
+    private Optional<Gate> stalledAt = Optional.empty();
+    private int down;
 
-    Health(Consumer<Consumer<ProgressListener>> changes, Duration degradedAfter) {
+    Health(Consumer<Consumer<ProgressListener>> changes) {
         this.changes = changes;
-        this.degradedAfter = degradedAfter;
     }
 
-    void seen(
-            Subject subject, ReconcileCycle.Result result, Optional<ClosedGate> closed, boolean rollsOut, Instant now) {
-        Optional<String> trouble = trouble(result.status(), closed, rollsOut);
-        if (trouble.isEmpty()) {
-            // A rollout that begins does not end the trouble: only a settled ensemble is known to be healthy
-            if (reported && result.decision().isDone()) {
-                Duration took = Duration.between(since, now);
-                changes.accept(to -> to.healthyAgain(subject, took));
-                reported = false;
-            }
-            since = reported ? since : null;
-            return;
+    /** Takes over the trouble in the status that the process before this one reported last. */
+    void inherit(EnsembleStatus stored, Instant now) {
+        Optional<RolloutStatus> rollout = Optional.ofNullable(stored.rollout());
+        Optional<Gate> gate = rollout.map(RolloutStatus::gate).flatMap(Gate::named);
+        boolean refused = gate.equals(Optional.of(Gate.REFUSED_BY_API)) && !stored.isTrue("Stalled");
+        if (refused || gate.equals(Optional.of(Gate.CYCLE_FAILED))) {
+            failing.inherit(time(rollout.get().since(), now), now);
+        } else if (gate.isPresent() && ClosedGate.stallsBesideARejection(stored)) {
+            stalledAt = gate;
+            stalled.inherit(now, now);
         }
-        since = since == null ? now : since;
-        if (!reported && !now.isBefore(since.plus(degradedAfter))) {
-            reported = true;
-            changes.accept(to -> to.degraded(subject, trouble.get()));
+        rejection(stored).ifPresent(condition -> rejected.inherit(time(condition.lastTransitionTime(), now), now));
+        unavailable(stored).ifPresent(condition -> degraded.inherit(time(condition.lastTransitionTime(), now), now));
+        stored.members().stream()
+                .filter(member -> stored.sanityTested() != null && DownMembers.isCommitted(stored, member.id()))
+                .filter(member -> !Boolean.TRUE.equals(member.ready()) || "unknown".equals(member.role()))
+                .forEach(member -> degraded.inherit(time(member.since(), now), now));
+    }
+
+    /** A time of the stored status, which people can edit; never in the future. */
+    private static Instant time(String text, Instant now) {
+        try {
+            return Optional.ofNullable(text)
+                    .map(Instant::parse)
+                    .filter(now::isAfter)
+                    .orElse(now);
+        } catch (DateTimeParseException e) {
+            return now;
         }
     }
 
-    private static Optional<String> trouble(EnsembleStatus status, Optional<ClosedGate> closed, boolean rollsOut) {
-        Optional<String> noLeader = status.conditions().stream()
-                .filter(condition -> condition.type().equals("Available")
-                        && condition.status().equals("False")
-                        && status.wasBootstrapped())
-                .map(Condition::message)
-                .findFirst();
-        return noLeader.or(() -> closed.filter(
-                        gate -> !rollsOut && !gate.stalled() && gate.gate().waitsFor() != WaitsFor.PEOPLE)
-                .map(gate -> gate.gate() + ": " + gate.reason()));
+    void specChanged() {
+        List.of(degraded, stalled, rejected, failing).forEach(Trouble::specChanged);
+    }
+
+    /** A cycle ended; with a failure, if there is one. */
+    void cycle(Subject subject, Optional<String> failure, Instant now) {
+        if (failing.isNews(failure.isPresent() ? Set.of("failure") : Set.of(), now)) {
+            changes.accept(to -> to.cyclesFail(subject, failure.orElseThrow()));
+        }
+        failing.ends(failure.isEmpty(), now).ifPresent(took -> changes.accept(to -> to.cyclesSucceed(subject, took)));
+    }
+
+    /**
+     * Reports whether the ensemble is degraded, and returns whether it is healthy.
+     *
+     * @param unexplained the closed gate, if no rollout explains it
+     */
+    boolean servers(
+            Subject subject,
+            ReconcileCycle.Result result,
+            IntPredicate restarting,
+            Optional<ClosedGate> unexplained,
+            Instant now) {
+        List<Integer> ids = members.seen(result, restarting, now);
+        if (ids.size() != down) {
+            down = ids.size();
+            changes.accept(to -> to.membersDown(subject, ids.size()));
+        }
+        Map<String, String> causes = new LinkedHashMap<>();
+        unavailable(result.status()).ifPresent(condition -> causes.put("leader", condition.message()));
+        ids.forEach(id -> causes.put("member " + id, describe(result, id)));
+        // All members may serve, and still disagree about the leader or the membership, or commit no write
+        unexplained
+                .filter(gate -> members.allAreBack() && isAboutServers(gate.gate()))
+                .ifPresent(gate -> causes.put("gate", gate.gate() + ": " + gate.reason()));
+        if (degraded.isNews(causes.keySet(), now)) {
+            changes.accept(to -> to.degraded(subject, String.join("; ", causes.values())));
+        }
+        boolean healthy = causes.isEmpty() && members.allAreBack();
+        degraded.ends(healthy, now).ifPresent(took -> changes.accept(to -> to.healthyAgain(subject, took)));
+        return healthy;
+    }
+
+    private static boolean isAboutServers(Gate gate) {
+        return gate.waitsFor() == WaitsFor.SERVERS && gate != Gate.SETTLE;
+    }
+
+    private static String describe(ReconcileCycle.Result result, int id) {
+        return "member " + id + " is not healthy"
+                + result.status().members().stream()
+                        .filter(member -> member.id() == id)
+                        .map(member ->
+                                " (" + member.role() + (Boolean.TRUE.equals(member.ready()) ? ")" : ", not ready)"))
+                        .collect(Collectors.joining());
+    }
+
+    /**
+     * Reports what waits for a person.
+     *
+     * @param healthy whether all members are: the gate of a member that crashes opens with each of its restarts
+     */
+    void obstacles(Subject subject, EnsembleStatus status, Optional<ClosedGate> closed, boolean healthy, Instant now) {
+        Optional<Condition> rejection = rejection(status);
+        Set<String> rejections = rejection
+                .map(condition -> Set.of(condition.reason() + " " + status.observedGeneration()))
+                .orElse(Set.of());
+        if (rejected.isNews(rejections, now)) {
+            changes.accept(
+                    to -> to.changeRejected(subject, rejection.orElseThrow().message()));
+        }
+        rejected.ends(rejection.isEmpty(), now)
+                .ifPresent(took -> changes.accept(to -> to.rejectionEnded(subject, took)));
+
+        Optional<ClosedGate> stall = closed.filter(ClosedGate::stalled);
+        if (stalled.isNews(stall.map(gate -> Set.of(gate.gate().toString())).orElse(Set.of()), now)) {
+            stalledAt = stall.map(ClosedGate::gate);
+            changes.accept(to -> to.stalled(subject, stall.orElseThrow()));
+        }
+        if (stalled.ends(stall.isEmpty() && healthy, now).isPresent()) {
+            Gate gate = stalledAt.orElseThrow();
+            changes.accept(to -> to.resumed(subject, gate));
+        }
+    }
+
+    private static Optional<Condition> rejection(EnsembleStatus status) {
+        return status.condition("ChangeRejected")
+                .filter(condition -> condition.status().equals("True"));
+    }
+
+    private static Optional<Condition> unavailable(EnsembleStatus status) {
+        return status.condition("Available")
+                .filter(condition -> condition.status().equals("False") && status.wasBootstrapped());
     }
 }

@@ -1,5 +1,6 @@
 package dev.ensembled.telemetry.progress;
 
+import dev.ensembled.driver.ReconcileResult;
 import dev.ensembled.reconciler.cycle.ReconcileCycle;
 import dev.ensembled.reconciler.cycle.ReconcileCycle.Attempt;
 import dev.ensembled.reconciler.observed.Member;
@@ -22,6 +23,9 @@ import java.util.function.Consumer;
 
 /** The progress of one ensemble: what the next result is compared with. Used by one thread at a time. */
 final class Progress {
+    /** The gates that a person or the clock opens while nothing is wrong. */
+    private static final Set<Gate> DECISIONS = EnumSet.of(Gate.APPROVAL, Gate.PAUSED, Gate.WINDOW);
+
     /** Gates that are closed only while a change of the spec waits. */
     private static final Set<Gate> OF_CHANGES = EnumSet.of(Gate.WINDOW, Gate.APPROVAL);
 
@@ -33,34 +37,60 @@ final class Progress {
     private Optional<ClosedGate> closed = Optional.empty();
     private Optional<OngoingRollout> rollout = Optional.empty();
     private Optional<Tried> lastTried = Optional.empty();
+    private Optional<String> awaited = Optional.empty();
+    private boolean inherited;
     private Long generation;
     private Integer leader;
 
-    Progress(EnsembleId id, Consumer<Consumer<ProgressListener>> changes, Duration degradedAfter) {
+    Progress(EnsembleId id, Consumer<Consumer<ProgressListener>> changes) {
         this.id = id;
         this.changes = changes;
-        this.health = new Health(changes, degradedAfter);
+        this.health = new Health(changes);
     }
 
     /** A step and how it ended, without words that differ from time to time. */
     private record Tried(String step, Class<?> outcome) {}
 
-    void seen(ReconcileCycle.Result result, Instant now) {
-        Subject subject =
-                new Subject(id, Optional.ofNullable(result.status().source()).map(EnsembleStatus.SourceStatus::commit));
+    void seen(ReconcileResult latest) {
+        Instant now = latest.ended();
+        Subject subject = new Subject(
+                id, latest.result().map(result -> result.status().source()).map(EnsembleStatus.SourceStatus::commit));
+        if (!inherited && latest.result().isPresent()) {
+            inherited = true;
+            health.inherit(latest.result().get().observed().status(), now);
+        }
+        health.cycle(subject, latest.failure(), now);
+        if (latest.failure().isEmpty()) {
+            succeeded(subject, latest.result().orElseThrow(), now);
+        } else {
+            // A cycle that fails in its step, or in its report, has observed the members
+            latest.result()
+                    .filter(result -> !result.observed().members().isEmpty())
+                    .ifPresent(result -> health.servers(subject, result, this::isRestarting, Optional.empty(), now));
+        }
+    }
+
+    private boolean isRestarting(int member) {
+        return restarts.containsKey(member) && !restarts.get(member).has(RestartPhase.READY);
+    }
+
+    private void succeeded(Subject subject, ReconcileCycle.Result result, Instant now) {
         beginOrRetarget(subject, result, now);
         rollout.ifPresent(running -> running.seen(subject, result.status(), changes));
         leader(subject, result.status().leader());
         restarts(subject, result, now);
         gate(subject, ClosedGate.of(result, now), now);
         result.attempt().ifPresent(attempt -> tried(subject, attempt, result));
+        Optional<ClosedGate> unexplained = closed.filter(gate -> rollout.isEmpty());
+        boolean healthy = health.servers(subject, result, this::isRestarting, unexplained, now);
+        health.obstacles(subject, result.status(), closed, healthy, now);
         if (result.decision().isDone()) {
+            awaited = Optional.empty();
             rollout.map(running -> running.summary(now))
                     .ifPresent(summary -> tell(to -> to.rolloutDone(subject, summary)));
             rollout = Optional.empty();
             restarts.clear();
         }
-        health.seen(subject, result, closed, rollout.isPresent(), now);
         conditions(subject, result.status());
     }
 
@@ -73,6 +103,10 @@ final class Progress {
         boolean first = generation == null;
         boolean changed = !first && !Objects.equals(generation, latest);
         generation = latest == null ? 0L : latest;
+        if (changed) {
+            health.specChanged();
+            awaited = Optional.empty();
+        }
         if (rollout.isPresent()) {
             if (changed) {
                 rollout.get().retarget();
@@ -150,9 +184,20 @@ final class Progress {
         closed = now;
         if (now.isPresent()) {
             tell(to -> to.gateClosed(subject, now.get(), before));
+            now.filter(gate -> !gate.stalled() && DECISIONS.contains(gate.gate()))
+                    .ifPresent(gate -> awaits(subject, gate));
         } else {
             before.ifPresent(
                     opened -> tell(to -> to.gateOpened(subject, opened, Duration.between(opened.since(), at))));
+        }
+    }
+
+    /** A member that goes down and comes back closes other gates in between, and the decision that is awaited stays the same. */
+    private void awaits(Subject subject, ClosedGate gate) {
+        Optional<String> decision = Optional.of(gate.gate() + ": " + gate.reason());
+        if (!decision.equals(awaited)) {
+            awaited = decision;
+            tell(to -> to.decisionAwaited(subject, gate));
         }
     }
 
@@ -175,6 +220,7 @@ final class Progress {
                     reached(subject, restarted, RestartPhase.ASKED, attempt.ended());
                 });
                 rollout.ifPresent(OngoingRollout::restarted);
+                awaited = Optional.empty();
             }
             if (applied && attempt.step().kind() == StepKind.RunningSanityTest) {
                 proven(subject, attempt.ended());

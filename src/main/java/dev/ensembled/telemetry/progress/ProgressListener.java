@@ -1,6 +1,7 @@
 package dev.ensembled.telemetry.progress;
 
 import dev.ensembled.reconciler.cycle.ReconcileCycle.Attempt;
+import dev.ensembled.reconciler.rollout.Gate;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import java.time.Duration;
 import java.time.Instant;
@@ -57,7 +58,31 @@ public interface ProgressListener {
     /** The rollout is done: every member runs the wanted revision, and the sanity test passed. */
     default void rolloutDone(Subject subject, RolloutSummary summary) {}
 
-    /** The ensemble has not been healthy for some time, without a rollout that explains it, or has no leader. */
+    /** An approval, a maintenance window or the end of a pause is awaited; told once, whichever gates close in between. */
+    default void decisionAwaited(Subject subject, ClosedGate gate) {}
+
+    /** A person must act; told once for each gate until the ensemble has {@linkplain #resumed resumed}. */
+    default void stalled(Subject subject, ClosedGate gate) {}
+
+    /** The ensemble is not stalled at this gate, or at another one, and its members are healthy. */
+    default void resumed(Subject subject, Gate gate) {}
+
+    /** The newest spec cannot be carried out, since the API server or a rule rejects it. */
+    default void changeRejected(Subject subject, String message) {}
+
+    /** No change is rejected any more. */
+    default void rejectionEnded(Subject subject, Duration rejectedFor) {}
+
+    /** The cycles have failed for some time. */
+    default void cyclesFail(Subject subject, String reason) {}
+
+    /** The cycles that failed succeed. */
+    default void cyclesSucceed(Subject subject, Duration failedFor) {}
+
+    /** Another number of members is down than before. */
+    default void membersDown(Subject subject, int members) {}
+
+    /** For some time, a member has been down, or there has been no leader, or the servers have disagreed. */
     default void degraded(Subject subject, String reason) {}
 
     /** An ensemble that was degraded is healthy. */

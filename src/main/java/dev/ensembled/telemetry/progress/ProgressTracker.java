@@ -3,7 +3,6 @@ package dev.ensembled.telemetry.progress;
 import dev.ensembled.driver.Driver;
 import dev.ensembled.driver.ReconcileResult;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
@@ -14,9 +13,6 @@ import java.util.function.Consumer;
  * was settled when the process started, and stays so, causes no change. Thread-safe.
  */
 public final class ProgressTracker implements Driver.Listener {
-    /** Longer than an election takes, and a server needs to come back after a crash on a cluster that has room for it. */
-    private static final Duration DEGRADED_AFTER = Duration.ofSeconds(30);
-
     private final Map<EnsembleId, Progress> ensembles = new ConcurrentHashMap<>();
     private final BiConsumer<EnsembleId, Consumer<ProgressListener>> changes;
 
@@ -31,14 +27,12 @@ public final class ProgressTracker implements Driver.Listener {
 
     @Override
     public void seen(EnsembleId id, ReconcileResult latest) {
-        if (latest.failure().isEmpty() && latest.result().isPresent()) {
-            ensembles.computeIfAbsent(id, this::first).seen(latest.result().get(), latest.since());
-        }
+        ensembles.computeIfAbsent(id, this::first).seen(latest);
     }
 
     private Progress first(EnsembleId id) {
         changes.accept(id, to -> to.firstSeen(id));
-        return new Progress(id, change -> changes.accept(id, change), DEGRADED_AFTER);
+        return new Progress(id, change -> changes.accept(id, change));
     }
 
     @Override

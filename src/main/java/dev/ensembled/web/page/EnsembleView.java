@@ -17,6 +17,7 @@ import java.util.Optional;
  * What the page of one ensemble shows.
  *
  * @param gate the closed gate; null if none is closed
+ * @param rejection why the change of the spec is rejected; empty if it is not, or if the gate says so
  * @param source the file and repository of its spec; empty if it is not from a Git source
  * @param paused who paused the rollout by a request, and why; empty if no request pauses it
  * @param available who serves, in a sentence; empty if nothing is reported
@@ -28,6 +29,7 @@ public record EnsembleView(
         RollLine roll,
         List<ServerRow> servers,
         GateView gate,
+        String rejection,
         String source,
         String fileProblem,
         String paused,
@@ -44,7 +46,8 @@ public record EnsembleView(
         EnsembleRow row = EnsembleRow.of(id, latest);
         return latest.result()
                 .map(result -> of(row, result, options, HistoryView.of(result.history(), now), now))
-                .orElseGet(() -> new EnsembleView(row, RollLine.NONE, List.of(), null, "", "", "", "", "", List.of()));
+                .orElseGet(
+                        () -> new EnsembleView(row, RollLine.NONE, List.of(), null, "", "", "", "", "", "", List.of()));
     }
 
     /** Returns the view without the history. */
@@ -63,6 +66,7 @@ public record EnsembleView(
                 RollLine.of(result, summary, now),
                 ServerRow.of(result),
                 GateView.of(ensemble, summary, options).orElse(null),
+                summary.rejection(ensemble).orElse(""),
                 Optional.ofNullable(result.status().source())
                         .map(EnsembleView::source)
                         .orElse(""),

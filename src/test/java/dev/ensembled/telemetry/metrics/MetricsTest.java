@@ -139,6 +139,43 @@ class MetricsTest {
     }
 
     @Test
+    void activeTimeOfARolloutAddsUpOverItsWindows() {
+        see(DONE, List.of());
+        for (int day = 0; day < 3; day++) {
+            see(new Decision.Wait(Gate.WINDOW, "closed", Optional.empty()), List.of());
+            now = now.plus(Duration.ofHours(23)).minusSeconds(1);
+            see(new Decision.Wait(Gate.BUDGET, "used up", Optional.empty()), List.of());
+            now = now.plus(Duration.ofHours(1)).minusSeconds(1);
+        }
+
+        assertThat(scrape())
+                .contains(
+                        "ensembled_unapplied_spec_age_seconds" + LABELS + "} 259199.0",
+                        "ensembled_unapplied_spec_active_seconds" + LABELS + "} 10799.0");
+        see(DONE, List.of());
+        assertThat(scrape()).contains("ensembled_unapplied_spec_active_seconds" + LABELS + "} 0.0");
+    }
+
+    @Test
+    void memberThatIsDownIsCountedWhileAChangeWaits() {
+        Decision approval = new Decision.Wait(Gate.APPROVAL, "not approved", Optional.empty());
+        see(approval, List.of(member(1, Role.LEADER, 1), down(3), down(4)));
+        now = now.plus(Duration.ofHours(1));
+        see(approval, List.of(member(1, Role.LEADER, 1), down(3), down(4)));
+        assertThat(scrape()).contains("ensembled_members_down" + LABELS + "} 1.0");
+
+        see(approval, List.of(member(1, Role.LEADER, 1), member(3, Role.FOLLOWER, 1), down(4)));
+        assertThat(scrape()).contains("ensembled_members_down" + LABELS + "} 0.0");
+    }
+
+    @Test
+    void conditionThatIsUnknownIsNotANumber() {
+        see(DONE, List.of());
+
+        assertThat(scrape()).contains("ensembled_ensemble_condition" + LABELS + ",type=\"Available\"} NaN");
+    }
+
+    @Test
     void phasesOfARestartAreMeasuredFromItsStep() {
         Member first = member(1, Role.FOLLOWER, 1);
         Step restart =
@@ -251,8 +288,10 @@ class MetricsTest {
         EnsembleStatus status = StatusBuilder.bootstrapped()
                 .conditions(
                         new Condition("Ready", decision.isDone() ? "True" : "False", "", "", null, null),
+                        new Condition("Available", "Unknown", "", "", null, null),
                         new Condition("Stalled", stalled ? "True" : "False", "", "", null, null))
                 .rollout(new RolloutStatus(null, null, null, null, 0))
+                .committed(1, "1", 1, 2, 3)
                 .members()
                 .backup(backup)
                 .build();

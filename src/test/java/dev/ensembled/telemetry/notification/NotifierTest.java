@@ -306,6 +306,7 @@ class NotifierTest {
 
         assertThat(nextText()).isEqualTo("first");
         assertThat(nextText()).isEqualTo("second");
+        assertThat(notifier.dropped().values()).singleElement().isIn(1L, 2L);
     }
 
     @Test
@@ -373,6 +374,7 @@ class NotifierTest {
             notifier.send(notification(String.valueOf(number)));
         }
         assertThat(notifier.waiting().get(receiver.name())).isBetween(1_000, 1_001);
+        assertThat(notifier.dropped().get(receiver.name())).isBetween(9L, 10L);
         restart(port);
 
         // The first one may have been taken out of the queue before it was full
@@ -390,6 +392,7 @@ class NotifierTest {
 
         assertThat(nextText()).isEqualTo("first");
         assertThat(nextText()).isEqualTo("second");
+        assertThat(notifier.dropped().values()).singleElement().isIn(1L, 2L);
     }
 
     @Test

@@ -39,8 +39,8 @@ class RolloutNotificationsTest {
     void rolloutThatStallsIsReportedFromItsBeginningToItsEnd() {
         notifications.rolloutBegan(KAFKA, Instant.EPOCH, false);
         notifications.gateClosed(KAFKA, gate(Gate.MEMBER_DOWN, false), Optional.empty());
-        notifications.gateClosed(KAFKA, gate(Gate.MEMBER_CRASHING, true), Optional.of(gate(Gate.MEMBER_DOWN, false)));
-        notifications.gateOpened(KAFKA, gate(Gate.MEMBER_CRASHING, true), Duration.ofSeconds(9));
+        notifications.stalled(KAFKA, gate(Gate.MEMBER_CRASHING, true));
+        notifications.resumed(KAFKA, Gate.MEMBER_CRASHING);
         notifications.rolloutDone(KAFKA, new RolloutSummary(Duration.ofSeconds(70), 3, 1));
 
         assertThat(texts())
@@ -51,18 +51,6 @@ class RolloutNotificationsTest {
                         "info rollout.done: rollout done in 70 s: restarts: 3, leader changes: 1");
         assertThat(sent.get(1).details()).containsEntry("docs", "docs/stalled.md#member-crashing");
         assertThat(sent).allSatisfy(one -> assertThat(one.commit()).contains("c0ffee"));
-    }
-
-    @Test
-    void gateThatServersOpenIsNoNewsAndThatOfAPersonIs() {
-        notifications.gateClosed(KAFKA, gate(Gate.SETTLE, false), Optional.empty());
-        notifications.gateOpened(KAFKA, gate(Gate.SETTLE, false), Duration.ofSeconds(5));
-        notifications.gateClosed(KAFKA, gate(Gate.APPROVAL, false), Optional.empty());
-        notifications.gateClosed(KAFKA, gate(Gate.SETTLE, false), Optional.of(gate(Gate.REFUSED, true)));
-
-        assertThat(texts())
-                .containsExactly(
-                        "warning rollout.waiting: waits: why", "info rollout.resumed: no longer stalled (refused)");
     }
 
     @Test

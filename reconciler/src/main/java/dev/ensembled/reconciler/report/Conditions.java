@@ -150,17 +150,40 @@ final class Conditions {
                 .findFirst();
     }
 
+    /** A member that cannot be read may be the leader: a follower serves only while it has one, and a pod is ready only while it serves. */
     private Condition available(Observed observed) {
         long serving = observed.members().stream().filter(Member::serves).count();
-        String message = serving + " of " + observed.members().size() + " members are serving; "
-                + observed.leader().map(m -> "member " + m.id() + " leads").orElse("no leader");
-        return observed.leader().isPresent()
-                ? condition("Available", true, "LeaderSeen", message)
-                : condition("Available", false, "NoLeader", message);
+        String count = serving + " of " + observed.members().size() + " members are serving; ";
+        if (observed.leader().isPresent()) {
+            return condition(
+                    "Available",
+                    true,
+                    "LeaderSeen",
+                    count + "member " + observed.leader().get().id() + " leads");
+        }
+        List<Member> unread =
+                observed.members().stream().filter(Member::isUnknown).toList();
+        if (serving > 0 && !unread.isEmpty()) {
+            return condition("Available", true, "LeaderUnreadable", count + "their leader cannot be read");
+        }
+        boolean ready = unread.stream()
+                .flatMap(member -> member.instance().stream())
+                .anyMatch(instance -> instance.phase() == Instance.Phase.RUNNING && instance.ready());
+        return ready
+                ? condition(
+                        "Available",
+                        "Unknown",
+                        "MembersUnreadable",
+                        "no member is known to serve; " + unread.size() + " of "
+                                + observed.members().size() + " cannot be read")
+                : condition("Available", false, "NoLeader", count + "no leader");
     }
 
     private Condition condition(String type, boolean status, String reason, String message) {
-        String value = status ? "True" : "False";
+        return condition(type, status ? "True" : "False", reason, message);
+    }
+
+    private Condition condition(String type, String value, String reason, String message) {
         String since = before.stream()
                 .filter(c -> c.type().equals(type) && c.status().equals(value))
                 .map(Condition::lastTransitionTime)

@@ -261,6 +261,30 @@ class StatusReportTest {
     }
 
     @Test
+    void ensembleWhoseLeaderCannotBeReadIsAvailableWhileItsFollowersServe() {
+        Condition available = condition(first(Scene.of(3).member(1).unknown().scene()), "Available");
+
+        assertThat(available.status()).isEqualTo("True");
+        assertThat(available.message()).isEqualTo("2 of 3 members are serving; their leader cannot be read");
+    }
+
+    @Test
+    void availabilityIsUnknownWhileNoMemberCanBeReadAndOneIsReady() {
+        Condition available = condition(first(Scene.of(1).member(1).unknown().scene()), "Available");
+
+        assertThat(available.status()).isEqualTo("Unknown");
+        assertThat(available.message()).isEqualTo("no member is known to serve; 1 of 1 cannot be read");
+    }
+
+    @Test
+    void ensembleWhoseMajorityIsLostWithItsNodesHasNoLeader() {
+        Scene lost = Scene.of(3).ledByNobody();
+        lost.member(1).unknown().notReady().member(2).unknown().lostFromSight();
+
+        assertThat(condition(first(lost), "Available").reason()).isEqualTo("NoLeader");
+    }
+
+    @Test
     void statusNamesTheSourceOfTheSpec() {
         SourceStatus source = new SourceStatus("abc", "kafka.yaml", "Synced", null);
         Scene scene = Scene.of(3);
