@@ -14,6 +14,7 @@ import dev.ensembled.reconciler.rollout.Step;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
+import dev.ensembled.reconciler.state.PerEnsemble;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Optional;
@@ -45,6 +46,9 @@ public final class ReconcileCycle {
     private final Reporter reporter;
     private final HistoryRecorder histories;
     private final FollowedHistories followed;
+    /** What the cycle in progress has observed, for the report if it fails after that. */
+    private final PerEnsemble<Observed> unreported;
+
     private final Clock clock;
     private final Decider decider;
 
@@ -76,6 +80,7 @@ public final class ReconcileCycle {
         this.reporter = new Reporter(store, clock);
         this.histories = new HistoryRecorder(store);
         this.followed = new FollowedHistories(store);
+        this.unreported = store.inMemory().perEnsemble();
         this.clock = clock;
         this.decider = decider;
     }
@@ -130,12 +135,15 @@ public final class ReconcileCycle {
      *     done, and a later cycle continues
      */
     public Optional<Result> run(EnsembleId id) {
+        unreported.remove(id);
         Optional<StoredEnsemble> accepted = store.get(id);
         if (accepted.isEmpty()) {
             refuseInvalid(id);
             store.inMemory().forget(id);
         }
-        return accepted.map(this::run);
+        Optional<Result> result = accepted.map(this::run);
+        unreported.remove(id);
+        return result;
     }
 
     /**
@@ -158,18 +166,20 @@ public final class ReconcileCycle {
      *
      * @param held by the failure
      * @param repeated whether the cycle before failed, too; only then is it written to the store
-     * @param last the last result, whose observation is kept
+     * @param last the last result, whose observation is kept if the cycle that failed made none
      * @return the ensemble with that status; empty if there is no valid one in the store
      * @throws RetryLaterException if the store cannot be read
      */
     public Optional<Result> fail(EnsembleId id, Decision held, boolean repeated, Optional<Result> last) {
+        Optional<Observed> observed = Optional.ofNullable(unreported.remove(id));
         return store.get(id)
-                .map(accepted -> accepted.with(reporter.fail(accepted, held, repeated)))
+                .map(accepted -> accepted.with(reporter.fail(accepted, observed, held, repeated)))
                 .map(reported -> new Result(
                         reported,
                         held,
                         Optional.empty(),
-                        last.map(Result::observed).orElseGet(() -> Observed.nothing(reported.status())),
+                        observed.or(() -> last.map(Result::observed))
+                                .orElseGet(() -> Observed.nothing(reported.status())),
                         last.map(Result::history).orElse(History.EMPTY)));
     }
 
@@ -194,6 +204,7 @@ public final class ReconcileCycle {
     private Result run(StoredEnsemble accepted) {
         Desired desired = Desired.of(accepted);
         Observation view = observe(accepted, desired);
+        unreported.put(accepted.id(), view.observed());
         Result result = view.decision()
                 .act()
                 .map(act -> act(accepted, desired, view.observed(), act))

@@ -134,13 +134,15 @@ final class Reporter {
      * Reports that the cycles of an ensemble fail. A reason that is another one each time is not written more often than the
      * {@linkplain #FAILURE_INTERVAL interval}.
      *
+     * @param observed by the cycle before it failed, so that a failure hides no member that is down
      * @param repeated whether the cycle before failed, too: a single failure is not written, since the next cycle usually succeeds
      * @return the status, whether or not it could be written
      */
-    EnsembleStatus fail(StoredEnsemble accepted, Decision held, boolean repeated) {
+    EnsembleStatus fail(StoredEnsemble accepted, Optional<Observed> observed, Decision held, boolean repeated) {
         EnsembleStatus before = lastReported(accepted);
         Instant now = clock.instant();
-        EnsembleStatus status = StatusReport.unobserved(before, accepted.generation(), accepted.source(), held, now);
+        EnsembleStatus status = observed.map(seen -> status(accepted, before, Desired.of(accepted), seen, held))
+                .orElseGet(() -> StatusReport.unobserved(before, accepted.generation(), accepted.source(), held, now));
         boolean due = !now.isBefore(failures.getOrDefault(accepted.id(), Instant.MIN));
         if (repeated && due) {
             try {

@@ -270,6 +270,20 @@ class ReconcileCycleTest {
     }
 
     @Test
+    void cycleThatFailsAfterItsObservationReportsAMemberThatIsDown() {
+        givenASettledEnsemble();
+        world.cached = Scene.of(3).member(2).crashed().scene();
+        world.statusCannotBeWritten = true;
+        assertThatExceptionOfType(RetryLaterException.class).isThrownBy(this::run);
+
+        Result failed = fail(NO_RIGHT, true);
+
+        assertThat(failed.status().rollout().gate()).isEqualTo("refused-by-api");
+        assertThat(failed.status().members().get(1).role()).isEqualTo("crashed");
+        assertThat(failed.observed().members().get(1).isHealthy()).isFalse();
+    }
+
+    @Test
     void failureIsKnownAlthoughTheStoreCannotTakeIt() {
         givenASettledEnsemble();
         world.statusCannotBeWritten = true;
