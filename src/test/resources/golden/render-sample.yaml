@@ -160,6 +160,30 @@ data:
     # whose server has started with its own data uses none.
     is_known_unreadable() { [ -s "$unreadable" ] && [ "$(head -n 1 "$unreadable")" = "$(contents)" ]; }
 
+    # Prints the name of the newest transaction log if it contains only zeros, as after a power failure. An empty file does not
+    # count, since ZooKeeper deletes that itself.
+    log_of_zeros() {
+        local newest='' highest=-1 file zxid
+        for file in "$log"/version-2/log.*; do
+            zxid=${file##*/log.}
+            if [[ $zxid =~ ^[0-9a-f]{1,16}$ ]] && ((16#$zxid > highest)); then
+                highest=$((16#$zxid))
+                newest=$file
+            fi
+        done
+        [ -s "$newest" ] && cmp -s -n "$(stat -c %s "$newest")" "$newest" /dev/zero && printf '%s\n' "${newest##*/}"
+    }
+
+    # Such a file holds no transaction, and no other server has writes that a start without it could overrule.
+    move_log_of_zeros_aside_if_alone() {
+        local name
+        if has_data && lists_me && [ "$(grep -c '^server\.' "$(newest_membership)")" = 1 ] &&
+            ! belongs_to_another >/dev/null && name=$(log_of_zeros); then
+            say "moving $name, which contains only zeros, to $log"
+            mv "$log/version-2/$name" "$log/$name"
+        fi
+    }
+
     # Only the latest database is kept aside, and an empty database does not replace one that has data.
     put_aside() {
         local directory
@@ -466,6 +490,8 @@ data:
             take_membership_of_former_owner
         elif goes_on_joining; then
             take_membership_from_permit
+        elif has_data && lists_me && reason=$(log_of_zeros); then
+            await_permit_to_join $CORRUPT "the newest transaction log, $reason, contains only zeros" ""
         elif is_known_unreadable; then
             await_permit_to_join $CORRUPT "server $id could not read its data when it started last" \
                 ": $(tail -n +2 "$unreadable")"
@@ -533,6 +559,7 @@ data:
 
     who_am_i
     move_log_to_its_volume
+    move_log_of_zeros_aside_if_alone
     pass
     configure
     configure_users
@@ -562,7 +589,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 367be03d43
+    ensembled.dev/applied: f8a92a9f3a
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -570,7 +597,7 @@ metadata:
     app.kubernetes.io/instance: dev
     app.kubernetes.io/managed-by: ensembled
     app.kubernetes.io/name: zookeeper
-  name: dev-config-e63845cd4f
+  name: dev-config-45f70f2ce8
   namespace: zookeeper
 ---
 apiVersion: v1
@@ -665,7 +692,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 000255d335
+    ensembled.dev/applied: 941f852889
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -692,7 +719,7 @@ spec:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "conf,logs,tmp"
-        ensembled.dev/aspect-config: e63845cd4f
+        ensembled.dev/aspect-config: 45f70f2ce8
         ensembled.dev/aspect-credentials: b0efbbc430
         ensembled.dev/aspect-image: "4e34561843"
         ensembled.dev/aspect-jvm: a6eca8cdf4
@@ -818,7 +845,7 @@ spec:
       - emptyDir: {}
         name: tmp
       - configMap:
-          name: dev-config-e63845cd4f
+          name: dev-config-45f70f2ce8
         name: ensembled-config
       - downwardAPI:
           items:
@@ -1011,6 +1038,30 @@ data:
     # whose server has started with its own data uses none.
     is_known_unreadable() { [ -s "$unreadable" ] && [ "$(head -n 1 "$unreadable")" = "$(contents)" ]; }
 
+    # Prints the name of the newest transaction log if it contains only zeros, as after a power failure. An empty file does not
+    # count, since ZooKeeper deletes that itself.
+    log_of_zeros() {
+        local newest='' highest=-1 file zxid
+        for file in "$log"/version-2/log.*; do
+            zxid=${file##*/log.}
+            if [[ $zxid =~ ^[0-9a-f]{1,16}$ ]] && ((16#$zxid > highest)); then
+                highest=$((16#$zxid))
+                newest=$file
+            fi
+        done
+        [ -s "$newest" ] && cmp -s -n "$(stat -c %s "$newest")" "$newest" /dev/zero && printf '%s\n' "${newest##*/}"
+    }
+
+    # Such a file holds no transaction, and no other server has writes that a start without it could overrule.
+    move_log_of_zeros_aside_if_alone() {
+        local name
+        if has_data && lists_me && [ "$(grep -c '^server\.' "$(newest_membership)")" = 1 ] &&
+            ! belongs_to_another >/dev/null && name=$(log_of_zeros); then
+            say "moving $name, which contains only zeros, to $log"
+            mv "$log/version-2/$name" "$log/$name"
+        fi
+    }
+
     # Only the latest database is kept aside, and an empty database does not replace one that has data.
     put_aside() {
         local directory
@@ -1317,6 +1368,8 @@ data:
             take_membership_of_former_owner
         elif goes_on_joining; then
             take_membership_from_permit
+        elif has_data && lists_me && reason=$(log_of_zeros); then
+            await_permit_to_join $CORRUPT "the newest transaction log, $reason, contains only zeros" ""
         elif is_known_unreadable; then
             await_permit_to_join $CORRUPT "server $id could not read its data when it started last" \
                 ": $(tail -n +2 "$unreadable")"
@@ -1384,6 +1437,7 @@ data:
 
     who_am_i
     move_log_to_its_volume
+    move_log_of_zeros_aside_if_alone
     pass
     configure
     configure_users
@@ -1414,7 +1468,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 44622da321
+    ensembled.dev/applied: 58695e2e98
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -1422,7 +1476,7 @@ metadata:
     app.kubernetes.io/instance: production
     app.kubernetes.io/managed-by: ensembled
     app.kubernetes.io/name: zookeeper
-  name: production-config-5f78514905
+  name: production-config-0d3af90e53
   namespace: zookeeper
 ---
 apiVersion: v1
@@ -1517,7 +1571,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 0508ce4e16
+    ensembled.dev/applied: 2fb8e20dd9
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -1544,7 +1598,7 @@ spec:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "conf,logs,tmp"
-        ensembled.dev/aspect-config: 5f78514905
+        ensembled.dev/aspect-config: 0d3af90e53
         ensembled.dev/aspect-credentials: b0efbbc430
         ensembled.dev/aspect-image: "4e34561843"
         ensembled.dev/aspect-jvm: a6eca8cdf4
@@ -1670,7 +1724,7 @@ spec:
       - emptyDir: {}
         name: tmp
       - configMap:
-          name: production-config-5f78514905
+          name: production-config-0d3af90e53
         name: ensembled-config
       - downwardAPI:
           items:

@@ -152,6 +152,30 @@ data:
     # whose server has started with its own data uses none.
     is_known_unreadable() { [ -s "$unreadable" ] && [ "$(head -n 1 "$unreadable")" = "$(contents)" ]; }
 
+    # Prints the name of the newest transaction log if it contains only zeros, as after a power failure. An empty file does not
+    # count, since ZooKeeper deletes that itself.
+    log_of_zeros() {
+        local newest='' highest=-1 file zxid
+        for file in "$log"/version-2/log.*; do
+            zxid=${file##*/log.}
+            if [[ $zxid =~ ^[0-9a-f]{1,16}$ ]] && ((16#$zxid > highest)); then
+                highest=$((16#$zxid))
+                newest=$file
+            fi
+        done
+        [ -s "$newest" ] && cmp -s -n "$(stat -c %s "$newest")" "$newest" /dev/zero && printf '%s\n' "${newest##*/}"
+    }
+
+    # Such a file holds no transaction, and no other server has writes that a start without it could overrule.
+    move_log_of_zeros_aside_if_alone() {
+        local name
+        if has_data && lists_me && [ "$(grep -c '^server\.' "$(newest_membership)")" = 1 ] &&
+            ! belongs_to_another >/dev/null && name=$(log_of_zeros); then
+            say "moving $name, which contains only zeros, to $log"
+            mv "$log/version-2/$name" "$log/$name"
+        fi
+    }
+
     # Only the latest database is kept aside, and an empty database does not replace one that has data.
     put_aside() {
         local directory
@@ -487,6 +511,8 @@ data:
             take_membership_of_former_owner
         elif goes_on_joining; then
             take_membership_from_permit
+        elif has_data && lists_me && reason=$(log_of_zeros); then
+            await_permit_to_join $CORRUPT "the newest transaction log, $reason, contains only zeros" ""
         elif is_known_unreadable; then
             await_permit_to_join $CORRUPT "server $id could not read its data when it started last" \
                 ": $(tail -n +2 "$unreadable")"
@@ -554,6 +580,7 @@ data:
 
     who_am_i
     move_log_to_its_volume
+    move_log_of_zeros_aside_if_alone
     pass
     configure
     configure_users
@@ -590,7 +617,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: e73bbd620d
+    ensembled.dev/applied: 14ef21005b
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -598,7 +625,7 @@ metadata:
     app.kubernetes.io/managed-by: ensembled-adoption
     app.kubernetes.io/name: zookeeper
     ensembled.dev/ensemble: kafka
-  name: kafka-config-e93ce814b7
+  name: kafka-config-04a522176f
   namespace: streaming
 ---
 apiVersion: v1
@@ -748,7 +775,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 7846022971
+    ensembled.dev/applied: 142fd69f00
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -775,7 +802,7 @@ spec:
         argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "conf,logs,tmp"
         ensembled.dev/aspect-client-tls: ed48946de7
-        ensembled.dev/aspect-config: 6fe202c105
+        ensembled.dev/aspect-config: d011747920
         ensembled.dev/aspect-credentials: b0efbbc430
         ensembled.dev/aspect-image: 4e34561843
         ensembled.dev/aspect-jvm: 6edf997230
@@ -915,7 +942,7 @@ spec:
       - emptyDir: {}
         name: tmp
       - configMap:
-          name: kafka-config-e93ce814b7
+          name: kafka-config-04a522176f
         name: ensembled-config
       - downwardAPI:
           items:

@@ -148,6 +148,30 @@ data:
     # whose server has started with its own data uses none.
     is_known_unreadable() { [ -s "$unreadable" ] && [ "$(head -n 1 "$unreadable")" = "$(contents)" ]; }
 
+    # Prints the name of the newest transaction log if it contains only zeros, as after a power failure. An empty file does not
+    # count, since ZooKeeper deletes that itself.
+    log_of_zeros() {
+        local newest='' highest=-1 file zxid
+        for file in "$log"/version-2/log.*; do
+            zxid=${file##*/log.}
+            if [[ $zxid =~ ^[0-9a-f]{1,16}$ ]] && ((16#$zxid > highest)); then
+                highest=$((16#$zxid))
+                newest=$file
+            fi
+        done
+        [ -s "$newest" ] && cmp -s -n "$(stat -c %s "$newest")" "$newest" /dev/zero && printf '%s\n' "${newest##*/}"
+    }
+
+    # Such a file holds no transaction, and no other server has writes that a start without it could overrule.
+    move_log_of_zeros_aside_if_alone() {
+        local name
+        if has_data && lists_me && [ "$(grep -c '^server\.' "$(newest_membership)")" = 1 ] &&
+            ! belongs_to_another >/dev/null && name=$(log_of_zeros); then
+            say "moving $name, which contains only zeros, to $log"
+            mv "$log/version-2/$name" "$log/$name"
+        fi
+    }
+
     # Only the latest database is kept aside, and an empty database does not replace one that has data.
     put_aside() {
         local directory
@@ -454,6 +478,8 @@ data:
             take_membership_of_former_owner
         elif goes_on_joining; then
             take_membership_from_permit
+        elif has_data && lists_me && reason=$(log_of_zeros); then
+            await_permit_to_join $CORRUPT "the newest transaction log, $reason, contains only zeros" ""
         elif is_known_unreadable; then
             await_permit_to_join $CORRUPT "server $id could not read its data when it started last" \
                 ": $(tail -n +2 "$unreadable")"
@@ -521,6 +547,7 @@ data:
 
     who_am_i
     move_log_to_its_volume
+    move_log_of_zeros_aside_if_alone
     pass
     configure
     configure_users
@@ -551,7 +578,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 129a568abe
+    ensembled.dev/applied: 6e44dfedbc
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -559,7 +586,7 @@ metadata:
     app.kubernetes.io/instance: kafka
     app.kubernetes.io/managed-by: ensembled
     app.kubernetes.io/name: zookeeper
-  name: kafka-config-6c4d4dbc6a
+  name: kafka-config-a8c83cb63c
   namespace: streaming
 ---
 apiVersion: v1
@@ -654,7 +681,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: f8c29f060e
+    ensembled.dev/applied: 6b5fa577e0
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -681,7 +708,7 @@ spec:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "conf,logs,tmp"
-        ensembled.dev/aspect-config: 6c4d4dbc6a
+        ensembled.dev/aspect-config: a8c83cb63c
         ensembled.dev/aspect-credentials: b0efbbc430
         ensembled.dev/aspect-image: 96bbbf8281
         ensembled.dev/aspect-jvm: 7f99616fda
@@ -831,7 +858,7 @@ spec:
       - emptyDir: {}
         name: tmp
       - configMap:
-          name: kafka-config-6c4d4dbc6a
+          name: kafka-config-a8c83cb63c
         name: ensembled-config
       - downwardAPI:
           items:

@@ -135,6 +135,7 @@ final class LocalObserver {
         Server server = answer == null ? new Server.Down("process not running: " + state.message()) : answer;
         Instance instance = instance(ensemble, id, state, server).toBuilder()
                 .fullness(slot.fullness())
+                .diagnosis(slot.diagnosis(state, server))
                 .build();
         boolean users = SaslUsers.fingerprint(instance.aspects()).isPresent();
         return new Member(
@@ -152,7 +153,8 @@ final class LocalObserver {
                 .phase(state.phase())
                 .problem(hasServed ? Problem.NONE : state.problem())
                 .reason(hasServed ? "" : state.reason())
-                .message(state.message())
+                .message(hasServed ? "" : state.message())
+                .starting(state.running() && !hasServed)
                 .ready(server.isServing(), since)
                 // A server that answers has read its data.
                 .disk(server.isDown() ? state.disk() : Instance.Disk.FINE)

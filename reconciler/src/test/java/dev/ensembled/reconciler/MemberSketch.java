@@ -1,5 +1,6 @@
 package dev.ensembled.reconciler;
 
+import dev.ensembled.reconciler.observed.Diagnosis;
 import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Instance.Disk;
 import dev.ensembled.reconciler.observed.Instance.Phase;
@@ -40,6 +41,8 @@ public final class MemberSketch {
     private Optional<Long> moved = Optional.empty();
     private Optional<Integer> fullness = Optional.empty();
     private String message = "";
+    private boolean justStarted;
+    private Optional<Diagnosis> diagnosis = Optional.empty();
     private String version = "3.9.5";
     private Map<String, String> settings = Map.of();
     private int fetching;
@@ -133,6 +136,28 @@ public final class MemberSketch {
 
     public MemberSketch saying(String words) {
         message = words;
+        return this;
+    }
+
+    /** Its process was started at this time, and has not been ready since. */
+    public MemberSketch startedAt(Instant when) {
+        justStarted = true;
+        return notReady().readySince(when);
+    }
+
+    /** Its log has this line. */
+    public MemberSketch logging(String line) {
+        diagnosis = Diagnosis.ofExit(line, new Diagnosis.Commands() {
+            @Override
+            public String moveLogAside(String fileName) {
+                return "mv " + fileName + " ..";
+            }
+
+            @Override
+            public String moveDataAsideAndRestart() {
+                return "mv version-2 old && restart";
+            }
+        });
         return this;
     }
 
@@ -350,6 +375,8 @@ public final class MemberSketch {
                 .carriesPermit(copiedPermit || permit.isPresent())
                 .moved(moved)
                 .fullness(fullness)
+                .starting(justStarted)
+                .diagnosis(diagnosis)
                 .build();
     }
 }

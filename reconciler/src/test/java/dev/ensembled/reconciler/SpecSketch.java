@@ -90,6 +90,11 @@ public final class SpecSketch {
         return this;
     }
 
+    public SpecSketch options(List<String> options) {
+        jvm = new Jvm(jvm.heap(), options);
+        return this;
+    }
+
     public SpecSketch storageSize(String size) {
         storageSize = size;
         return this;

@@ -1,5 +1,6 @@
 package dev.ensembled.kubernetes.observe;
 
+import dev.ensembled.reconciler.observed.Cause;
 import dev.ensembled.reconciler.observed.Instance.Disk;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
@@ -24,12 +25,19 @@ record ContainerEnd(ContainerStateTerminated state) {
         if (MEMORY_LIMIT.equals(state.getReason())) {
             return Optional.of(MEMORY_LIMIT);
         }
-        return message().contains("java.lang.OutOfMemoryError") ? Optional.of(HEAP_FULL) : Optional.empty();
+        return Cause.in(message()).filter(Cause.HEAP_FULL::equals).map(cause -> HEAP_FULL);
     }
 
-    /** Returns the disk state that the start script reported by its exit code. */
+    /**
+     * Returns the disk state that the start script reported by its exit code. The script reports all data that a server could not
+     * load as corrupt, but a record that exceeds the server's limit is intact.
+     */
     Disk disk() {
-        return Disk.ofExitCode(Objects.requireNonNullElse(state.getExitCode(), 0));
+        Disk reported = Disk.ofExitCode(Objects.requireNonNullElse(state.getExitCode(), 0));
+        return reported == Disk.CORRUPT
+                        && Cause.RECORD_TOO_LARGE.find(message()).isPresent()
+                ? Disk.FINE
+                : reported;
     }
 
     String describe() {
@@ -37,7 +45,7 @@ record ContainerEnd(ContainerStateTerminated state) {
         return message().isBlank() ? code : code + ": " + message().strip();
     }
 
-    private String message() {
+    String message() {
         return Objects.requireNonNullElse(state.getMessage(), "");
     }
 }

@@ -60,6 +60,7 @@ final class Instances {
                 // Kubernetes 1.35 and later copies it from the node, which the daemon may not read
                 .zone(Optional.ofNullable(pod.getMetadata().getLabels().get(ZONE)))
                 .disk(PodPhase.disk(pod))
+                .starting(PodPhase.isStarting(pod))
                 .permit(StartPermitText.of(
                         pod.getMetadata().getUid(), pod.getMetadata().getAnnotations()))
                 .carriesPermit(StartPermitText.isIn(pod.getMetadata().getAnnotations()))

@@ -115,6 +115,7 @@ public record Members(
                 : seen;
         return Instances.of(pod, phase).toBuilder()
                 .moved(log.moved(pod, phase, server))
+                .diagnosis(log.diagnosis(pod, phase, server))
                 .fullness(log.fullness(pod, phase))
                 .build();
     }

@@ -115,15 +115,38 @@ public record PodPhase(Phase phase, String reason, String message) {
 
     /** A container that ran out of memory counts as short of memory until it has been ready again. */
     private static PodPhase running(PodStatus status, ContainerStateRunning running, Optional<ContainerEnd> last) {
-        boolean unreadySinceThen = condition(status, "Ready")
+        return last.filter(end -> isUnreadySince(running, status))
+                .flatMap(end -> end.shortage().map(shortage -> new PodPhase(Phase.RUNNING, shortage, end.describe())))
+                .orElseGet(() -> new PodPhase(Phase.RUNNING, "", ""));
+    }
+
+    private static boolean isUnreadySince(ContainerStateRunning running, PodStatus status) {
+        return condition(status, "Ready")
                 .filter(ready -> ready.getStatus().equals("False"))
                 .filter(ready -> ready.getLastTransitionTime() != null && running.getStartedAt() != null)
                 .filter(ready ->
                         !Instant.parse(ready.getLastTransitionTime()).isAfter(Instant.parse(running.getStartedAt())))
                 .isPresent();
-        return last.filter(end -> unreadySinceThen)
-                .flatMap(end -> end.shortage().map(shortage -> new PodPhase(Phase.RUNNING, shortage, end.describe())))
-                .orElseGet(() -> new PodPhase(Phase.RUNNING, "", ""));
+    }
+
+    /** Whether the container of the server runs, and the pod has not been ready since that container was started. */
+    static boolean isStarting(Pod pod) {
+        PodStatus status = Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new);
+        return server(status)
+                .map(ContainerStatus::getState)
+                .map(ContainerState::getRunning)
+                .filter(running -> isUnreadySince(running, status))
+                .isPresent();
+    }
+
+    /** Returns the termination message of the server's last container; empty if the pod has been ready after it. */
+    static Optional<String> lastWords(Pod pod) {
+        return server(Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new))
+                .filter(container ->
+                        container.getState() == null || container.getState().getRunning() == null || isStarting(pod))
+                .flatMap(container ->
+                        ContainerEnd.of(container.getState()).or(() -> ContainerEnd.of(container.getLastState())))
+                .map(ContainerEnd::message);
     }
 
     private static PodPhase crashed(String reason, ContainerEnd end) {

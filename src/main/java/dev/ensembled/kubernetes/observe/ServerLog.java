@@ -3,6 +3,7 @@ package dev.ensembled.kubernetes.observe;
 import dev.ensembled.common.LogEntry;
 import dev.ensembled.common.LogKey;
 import dev.ensembled.kubernetes.client.ThrottledLookup;
+import dev.ensembled.reconciler.observed.Diagnosis;
 import dev.ensembled.reconciler.observed.Instance.Phase;
 import dev.ensembled.reconciler.observed.Server;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
@@ -20,7 +21,7 @@ import org.jboss.logging.Logger;
 /**
  * What only the log of a server's container tells, since {@code start.sh} writes it there: how much data a server moves that does not serve yet,
  * every ten seconds for as long as it continues, and each minute that a volume is almost full. The first is read only for a server that has not
- * been ready for a while, and the second rarely. Nothing else of the log is kept. Thread-safe.
+ * been ready for a while, together with the reason why it cannot sync; the second is read rarely. Nothing else of the log is kept. Thread-safe.
  */
 public final class ServerLog {
     private static final Logger LOG = Logger.getLogger(ServerLog.class);
@@ -44,22 +45,40 @@ public final class ServerLog {
 
     private final KubernetesClient client;
     private final Clock clock;
-    private final ThrottledLookup<Long> moving;
+    private final ThrottledLookup<Recent> recent;
     private final ThrottledLookup<Integer> filling;
 
     public ServerLog(KubernetesClient client, Clock clock) {
         this.client = client;
         this.clock = clock;
-        this.moving = new ThrottledLookup<>(clock);
+        this.recent = new ThrottledLookup<>(clock);
         this.filling = new ThrottledLookup<>(clock, FULLNESS_INTERVAL);
     }
 
     /** Returns how many bytes the server has moved since its start; empty if it serves, does not run, or moves nothing. */
     Optional<Long> moved(Pod pod, PodPhase phase, Server server) {
-        boolean starts = server.isNotServing() || server.isDown();
-        return phase.phase() == Phase.RUNNING && starts && isLate(pod)
-                ? moving.ask(pod.getMetadata().getUid(), () -> read(pod, RECENT_SECONDS, "&tailLines=" + RECENT_LINES)
-                        .flatMap(ServerLog::moved))
+        return server.isUnknown()
+                ? Optional.empty()
+                : recent(pod, phase, server).flatMap(Recent::moved);
+    }
+
+    /**
+     * Returns why a server does not serve, by its recent log, or else by the termination message of its last container. A server
+     * that answers has loaded its data, so that message is out of date then.
+     */
+    Optional<Diagnosis> diagnosis(Pod pod, PodPhase phase, Server server) {
+        return recent(pod, phase, server).flatMap(Recent::diagnosis).or(() -> PodPhase.lastWords(pod)
+                .filter(words -> !server.isServing() && !server.isNotServing())
+                .flatMap(words -> Diagnosis.ofExit(words, new PodCommands(pod))));
+    }
+
+    /** What the last lines of a log reveal. */
+    private record Recent(Optional<Long> moved, Optional<Diagnosis> diagnosis) {}
+
+    private Optional<Recent> recent(Pod pod, PodPhase phase, Server server) {
+        return phase.phase() == Phase.RUNNING && !server.isServing() && isLate(pod)
+                ? recent.ask(pod.getMetadata().getUid(), () -> read(pod, RECENT_SECONDS, "&tailLines=" + RECENT_LINES)
+                        .map(log -> new Recent(moved(log), Diagnosis.ofSync(log, new PodCommands(pod)))))
                 : Optional.empty();
     }
 

@@ -68,9 +68,14 @@ public record ServerDirectory(Path dir) {
         return logs().resolve("server.log");
     }
 
-    /** The errors that the server has logged since its last start. */
+    /** The warnings and errors that the server has logged since its last start. */
     Path troubles() {
         return logs().resolve("troubles.log");
+    }
+
+    /** The part of them before the last rotation. */
+    Path earlierTroubles() {
+        return logs().resolve("troubles.log.1");
     }
 
     /** The output of the JVM itself, before the server begins to log, or if the JVM cannot start. */
@@ -118,6 +123,7 @@ public record ServerDirectory(Path dir) {
         }
         Files.writeString(loggingConfig(), ServerLogging.properties(serverLog(), troubles()));
         Files.deleteIfExists(troubles());
+        Files.deleteIfExists(earlierTroubles());
     }
 
     /** Deletes a directory and its content, if it exists. */

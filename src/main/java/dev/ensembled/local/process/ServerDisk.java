@@ -12,6 +12,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +24,7 @@ import java.util.stream.Stream;
  * 10). This class never deletes a database without keeping the newest one in {@code aside}.
  */
 public record ServerDisk(ServerDirectory files, EnsembleId ensemble, int id) {
-    private static final String DATABASE = "version-2";
+    static final String DATABASE = "version-2";
     private static final String ACCEPTED_EPOCH = "acceptedEpoch";
     /** The file beside a restored database with the epoch that it was given. */
     private static final String FILLED = "filled";
@@ -46,7 +47,11 @@ public record ServerDisk(ServerDirectory files, EnsembleId ensemble, int id) {
         }
         if (hasData()) {
             return isListed()
-                    ? DiskState.FINE
+                    ? logOfZeros()
+                            .map(log -> new DiskState(
+                                    Disk.CORRUPT,
+                                    "the newest transaction log, " + log.getFileName() + ", contains only zeros"))
+                            .orElse(DiskState.FINE)
                     : new DiskState(
                             Disk.BLANK,
                             "the last membership in " + files.zooCfg().getParent()
@@ -55,6 +60,48 @@ public record ServerDisk(ServerDirectory files, EnsembleId ensemble, int id) {
         return isBootstrapping()
                 ? DiskState.FINE
                 : new DiskState(Disk.BLANK, "no database in " + files.data() + " and " + files.datalog());
+    }
+
+    /**
+     * Moves a newest transaction log of only zeros out of the database, if this is the only server of its ensemble. The file holds no
+     * transaction, and no other server has writes that a start without it could overrule.
+     */
+    void moveLogOfZerosAsideIfAlone() throws IOException {
+        Optional<Path> log = belongsToAnother().isEmpty() && hasData() && isAlone() ? logOfZeros() : Optional.empty();
+        if (log.isPresent()) {
+            Files.move(log.get(), files.datalog().resolve(log.get().getFileName()), StandardCopyOption.ATOMIC_MOVE);
+        }
+    }
+
+    private boolean isAlone() throws IOException {
+        return isListed()
+                && Files.readAllLines(membership(), StandardCharsets.ISO_8859_1).stream()
+                                .filter(line -> line.startsWith("server."))
+                                .count()
+                        == 1;
+    }
+
+    /** An empty file does not count, since ZooKeeper deletes that itself. */
+    private Optional<Path> logOfZeros() throws IOException {
+        Optional<Path> newest;
+        try (Stream<Path> entries = Files.list(files.datalog().resolve(DATABASE))) {
+            newest = entries.filter(file -> file.getFileName().toString().matches("log\\.[0-9a-f]{1,16}"))
+                    .max(Comparator.comparing(
+                            file -> new BigInteger(file.getFileName().toString().substring("log.".length()), 16)));
+        }
+        if (newest.isEmpty() || !Files.isReadable(newest.get()) || Files.size(newest.get()) == 0) {
+            return Optional.empty();
+        }
+        try (InputStream content = Files.newInputStream(newest.get())) {
+            byte[] block = new byte[1 << 16];
+            byte[] zeros = new byte[block.length];
+            for (int read = content.read(block); read >= 0; read = content.read(block)) {
+                if (!Arrays.equals(block, 0, read, zeros, 0, read)) {
+                    return Optional.empty();
+                }
+            }
+        }
+        return newest;
     }
 
     /** Whether the directories contain anything that may be data. */

@@ -1,5 +1,6 @@
 package dev.ensembled.local.process;
 
+import dev.ensembled.reconciler.observed.Cause;
 import dev.ensembled.reconciler.observed.Instance.Disk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,11 +18,10 @@ import java.util.stream.Stream;
  * @param disk CORRUPT if the server could not read its data
  */
 record ServerExit(String reason, String message, Disk disk) {
-    private static final String OUT_OF_MEMORY = "java.lang.OutOfMemoryError";
+    /** The reason of a process that ended because it could not load its data. */
+    static final String DISK_CORRUPT = "DiskCorrupt";
+
     private static final String CANNOT_LOAD = "Unable to load database on disk";
-    /** With these, the data is not damaged: the disk is full or cannot be accessed. */
-    private static final List<String> ACCESS_ERRORS =
-            List.of("No space left", "Permission denied", "Read-only file system", "Input/output error");
 
     /**
      * Reads the logs of the server that ran last in a directory.
@@ -31,21 +31,20 @@ record ServerExit(String reason, String message, Disk disk) {
     static ServerExit of(ServerDirectory files, boolean repeated) throws IOException {
         List<String> printed = lines(files.output());
         List<String> errors = lines(files.troubles());
-        Optional<String> outOfMemory = Stream.concat(printed.stream(), errors.stream())
-                .filter(line -> line.contains(OUT_OF_MEMORY))
-                .findFirst();
-        if (outOfMemory.isPresent()) {
-            return new ServerExit(SlotState.OUT_OF_MEMORY, outOfMemory.get(), Disk.FINE);
+        String reason = repeated ? "CrashLoop" : "Exited";
+        List<String> all = Stream.concat(printed.stream(), errors.stream()).toList();
+        Optional<Cause> cause = Cause.in(String.join("\n", all));
+        if (cause.isPresent()) {
+            String line = all.stream()
+                    .filter(one -> cause.get().find(one).isPresent())
+                    .findFirst()
+                    .orElseThrow();
+            return new ServerExit(cause.get() == Cause.HEAP_FULL ? SlotState.OUT_OF_MEMORY : reason, line, Disk.FINE);
         }
-        if (cannotReadData(errors)) {
-            return new ServerExit("DiskCorrupt", "ZooKeeper cannot load its data: " + rootCause(errors), Disk.CORRUPT);
+        if (errors.stream().anyMatch(line -> line.contains(CANNOT_LOAD))) {
+            return new ServerExit(DISK_CORRUPT, "ZooKeeper cannot load its data: " + rootCause(errors), Disk.CORRUPT);
         }
-        return new ServerExit(repeated ? "CrashLoop" : "Exited", lastWords(printed, files), Disk.FINE);
-    }
-
-    private static boolean cannotReadData(List<String> errors) {
-        return errors.stream().anyMatch(line -> line.contains(CANNOT_LOAD))
-                && errors.stream().noneMatch(line -> ACCESS_ERRORS.stream().anyMatch(line::contains));
+        return new ServerExit(reason, lastWords(printed, files), Disk.FINE);
     }
 
     /** The deepest cause, because the other exceptions only wrap it. */

@@ -25,9 +25,9 @@ final class ServerLogging {
                 handler.FILE.rotateSize=2000000
                 handler.FILE.maxBackupIndex=2
                 handler.FILE.fileName=%s
-                # The errors of one start, from which the exit reason is read.
+                # The warnings and errors of one start, which tell why the server exits or cannot sync.
                 handler.TROUBLES=org.jboss.logmanager.handlers.SizeRotatingFileHandler
-                handler.TROUBLES.level=ERROR
+                handler.TROUBLES.level=WARN
                 handler.TROUBLES.formatter=PATTERN
                 handler.TROUBLES.properties=autoFlush,append,rotateSize,maxBackupIndex,fileName
                 handler.TROUBLES.constructorProperties=fileName,append

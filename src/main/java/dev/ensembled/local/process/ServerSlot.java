@@ -1,9 +1,12 @@
 package dev.ensembled.local.process;
 
+import dev.ensembled.reconciler.observed.Cause;
+import dev.ensembled.reconciler.observed.Diagnosis;
 import dev.ensembled.reconciler.observed.Instance.Disk;
 import dev.ensembled.reconciler.observed.Instance.Phase;
 import dev.ensembled.reconciler.observed.Instance.Problem;
 import dev.ensembled.reconciler.observed.Instance.StartPermit;
+import dev.ensembled.reconciler.observed.Server;
 import java.io.File;
 import java.io.IOException;
 import java.time.Clock;
@@ -69,6 +72,11 @@ public final class ServerSlot {
 
     public Ports ports() {
         return ports;
+    }
+
+    /** Returns why the server does not serve, if its log reveals that. */
+    public Optional<Diagnosis> diagnosis(SlotState seen, Server server) {
+        return new ServerTroubles(files, seen).diagnosis(server, clock.instant());
     }
 
     /** Returns how full its disk is, in percent; empty while there is room, since people have much else on such a disk. */
@@ -221,12 +229,16 @@ public final class ServerSlot {
         StartCheck.Result check = startCheck.pass(state.disk() == Disk.CORRUPT);
         if (!check.mayStart()) {
             String message = check.reason() + "; waiting for its data or a start permit";
-            stopped(next, check.disk() == Disk.BLANK ? "DiskBlank" : "DiskForeign", message, check.disk());
+            stopped(next, reason(check.disk()), message, check.disk());
             return;
         }
         files.configure(target, startCheck.disk().membership(), ports);
         Optional<StartPermit> permit = startCheck.permit();
         runs(ServerProcess.start(command.builder(files, target, next.uid()), next, files), permit);
+    }
+
+    private static String reason(Disk refused) {
+        return refused == Disk.BLANK ? "DiskBlank" : refused == Disk.FOREIGN ? "DiskForeign" : "DiskUnreadable";
     }
 
     /**
@@ -239,17 +251,20 @@ public final class ServerSlot {
 
     /**
      * Shows a running process. A server that could not read its data when it ran last is assumed to be unable to read it
-     * until it answers; likewise, a server that ran out of memory is assumed to have too little memory.
+     * until it answers; likewise, a server that ran out of memory is assumed to have too little memory. The message
+     * of an exit is kept if it reveals a cause.
      */
     private void runs(ServerProcess started, Optional<StartPermit> permit) {
         process = started;
-        boolean mayBeCorrupt = state.disk() == Disk.CORRUPT && permit.isEmpty();
+        boolean mayBeCorrupt = state.disk() == Disk.CORRUPT && !state.waits() && permit.isEmpty();
+        boolean explained =
+                state.disk() == Disk.FINE && Cause.in(state.message()).isPresent();
         boolean shortOfMemory = state.problem() == Problem.HEAP_FULL;
         state = new SlotState(
                 Optional.of(started.record()),
                 Phase.RUNNING,
                 shortOfMemory ? state.reason() : "",
-                mayBeCorrupt || shortOfMemory ? state.message() : "",
+                mayBeCorrupt || explained ? state.message() : "",
                 mayBeCorrupt ? Disk.CORRUPT : Disk.FINE,
                 permit);
         String uid = started.record().uid();

@@ -46,6 +46,6 @@ public record SlotState(
 
     /** Whether the server checks its disk repeatedly, until the disk is fine or the server has a start permit. */
     boolean waits() {
-        return phase == Phase.CRASHED && disk != Disk.FINE && disk != Disk.CORRUPT;
+        return phase == Phase.CRASHED && disk != Disk.FINE && !reason.equals(ServerExit.DISK_CORRUPT);
     }
 }

@@ -59,6 +59,7 @@ record StartCheck(ServerDisk disk, JsonFile file) {
      */
     Result pass(boolean unreadable) throws IOException {
         Optional<IssuedPermit> permitted = file.read(IssuedPermit.class);
+        disk.moveLogOfZerosAsideIfAlone();
         ServerDisk.DiskState found = disk.state();
         // A server that was removed still has data, which is put aside only for a permit to join.
         boolean mayBootstrap = found.disk() == Disk.BLANK && !disk.hasData();

@@ -73,7 +73,13 @@ public record ServerRow(
         String platform = member.instance()
                 .map(instance -> (instance.reason() + " " + instance.message()).strip())
                 .orElse("");
-        String server = member.server().detail();
+        // It is normal that such a server does not answer; the reason of the rollout says when it is late.
+        boolean restarts = member.instance()
+                .filter(instance -> instance.starting() || instance.phase() == Instance.Phase.TERMINATING)
+                .isPresent();
+        String server = restarts && member.server().isUnknown()
+                ? "no answer while it restarts"
+                : member.server().detail();
         return SafeText.of(platform.isEmpty() || server.isEmpty() ? platform + server : platform + "; " + server);
     }
 

@@ -125,6 +125,8 @@ class PodPhaseTest {
                 "{state: {terminated: {exitCode: 83}}, lastState: {terminated: {exitCode: 81}}} | CORRUPT",
                 "{state: {terminated: {exitCode: 137}}, lastState: {terminated: {exitCode: 81}}} | FINE",
                 "{state: {running: {}}, lastState: {terminated: {exitCode: 81}}} | FINE",
+                "{state: {terminated: {exitCode: 83, message: 'Unreasonable length = 4000090'}}} | FINE",
+                "{state: {terminated: {exitCode: 83, message: 'Unreasonable length = -4000090'}}} | CORRUPT",
             })
     void lastTerminationOfAStoppedServerShowsItsDiskState(String container, Disk disk) throws JsonProcessingException {
         String status = container.equals("{}")
@@ -133,6 +135,20 @@ class PodPhaseTest {
 
         assertThat(PodPhase.disk(pod("{name: kafka-0}", "{nodeName: node-1}", status)))
                 .isEqualTo(disk);
+    }
+
+    @ParameterizedTest(name = "not ready since {0}")
+    @CsvSource({"00:00:00, true", "00:00:40, false"})
+    void formerContainerCountsUntilThePodHasBeenReady(String unready, boolean starting) throws JsonProcessingException {
+        Pod pod = pod(
+                "{name: kafka-0}",
+                "{nodeName: node-1}",
+                "{conditions: [{type: Ready, status: 'False', lastTransitionTime: '2026-01-01T" + unready + "Z'}],"
+                        + " containerStatuses: [{name: zookeeper, state: {running: {startedAt: '2026-01-01T00:00:30Z'}},"
+                        + " lastState: {terminated: {exitCode: 83, message: why}}}]}");
+
+        assertThat(PodPhase.isStarting(pod)).isEqualTo(starting);
+        assertThat(PodPhase.lastWords(pod).isPresent()).isEqualTo(starting);
     }
 
     private static Pod pod(String metadata, String spec, String status) throws JsonProcessingException {

@@ -3,6 +3,7 @@ package dev.ensembled.reconciler.commitplan;
 import dev.ensembled.reconciler.accept.AcceptanceResult;
 import dev.ensembled.reconciler.accept.Change;
 import dev.ensembled.reconciler.commitplan.EnsemblePlan.Action;
+import dev.ensembled.reconciler.spec.model.DataSettings;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.PendingRemoval;
@@ -116,13 +117,16 @@ public final class SpecPlans {
         Optional<String> moved = before.get().source().map(SourceStatus::path).filter(path -> !path.equals(file));
         Action action = changes.isEmpty() && !before.get().edited() ? Action.KEEP : Action.UPDATE;
         return new SpecPlan(
-                accept.id(),
-                file,
-                action,
-                reason(before.get(), moved),
-                changes,
-                action == Action.KEEP ? Optional.empty() : Optional.of(wanted),
-                moved.map(Relocation::movedFrom).orElse(null));
+                        accept.id(),
+                        file,
+                        action,
+                        reason(before.get(), moved),
+                        changes,
+                        action == Action.KEEP ? Optional.empty() : Optional.of(wanted),
+                        moved.map(Relocation::movedFrom).orElse(null))
+                .with(
+                        Optional.empty(),
+                        DataSettings.loweredMaxBuffer(before.get().spec(), wanted));
     }
 
     private static String reason(StoredEnsemble before, Optional<String> moved) {

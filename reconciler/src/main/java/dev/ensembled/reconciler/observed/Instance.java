@@ -33,6 +33,8 @@ import java.util.Optional;
  * @param image of its server, as the platform names it; empty where the platform runs no images
  * @param unresolvedName the DNS name by which its peers find it, if that name does not resolve; empty if it does, or if
  *     the platform cannot tell
+ * @param starting whether its process runs, and has not been ready since it was started
+ * @param diagnosis why its server does not serve; empty if its log does not reveal that
  */
 public record Instance(
         String name,
@@ -55,7 +57,9 @@ public record Instance(
         Optional<Integer> fullness,
         boolean carriesPermit,
         Optional<String> image,
-        Optional<String> unresolvedName) {
+        Optional<String> unresolvedName,
+        boolean starting,
+        Optional<Diagnosis> diagnosis) {
 
     public Instance {
         aspects = Map.copyOf(aspects);
@@ -152,6 +156,16 @@ public record Instance(
         return problem == Problem.HEAP_FULL || problem == Problem.MEMORY_LIMIT;
     }
 
+    /** Whether its server cannot serve at this revision however long it is given: it needs more memory, or a larger buffer. */
+    public boolean wouldFailAgain() {
+        return ranOutOfMemory() || has(Cause.RECORD_TOO_LARGE);
+    }
+
+    /** Whether the log of its server reveals this cause. */
+    public boolean has(Cause cause) {
+        return diagnosis.filter(found -> found.cause() == cause).isPresent();
+    }
+
     /** Builds an instance; each method sets the component of that name. */
     public static final class Builder {
         private String name;
@@ -175,6 +189,8 @@ public record Instance(
         private boolean carriesPermit = false;
         private Optional<String> image = Optional.empty();
         private Optional<String> unresolvedName = Optional.empty();
+        private boolean starting;
+        private Optional<Diagnosis> diagnosis = Optional.empty();
 
         private Builder(String name, String uid, Instant created) {
             this.name = name;
@@ -203,6 +219,8 @@ public record Instance(
             carriesPermit = instance.carriesPermit;
             image = instance.image;
             unresolvedName = instance.unresolvedName;
+            starting = instance.starting;
+            diagnosis = instance.diagnosis;
         }
 
         public Builder name(String value) {
@@ -299,6 +317,16 @@ public record Instance(
             return this;
         }
 
+        public Builder starting(boolean value) {
+            starting = value;
+            return this;
+        }
+
+        public Builder diagnosis(Optional<Diagnosis> value) {
+            diagnosis = value;
+            return this;
+        }
+
         public Instance build() {
             return new Instance(
                     name,
@@ -321,7 +349,9 @@ public record Instance(
                     fullness,
                     carriesPermit,
                     image,
-                    unresolvedName);
+                    unresolvedName,
+                    starting,
+                    diagnosis);
         }
     }
 }

@@ -1,7 +1,9 @@
 package dev.ensembled.reconciler.rollout;
 
 import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toSet;
 
+import dev.ensembled.reconciler.observed.Cause;
 import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Instance.Phase;
 import dev.ensembled.reconciler.observed.Member;
@@ -119,6 +121,21 @@ final class DataLoss {
                 .allMatch(member -> member.server().isNotServing());
     }
 
+    /** Whether the members that can start with their data are a quorum, so that all others can join again by themselves. */
+    static boolean quorumHasItsData(Situation situation) {
+        return Quorum.of(situation.members())
+                .isFormedBy(situation.counted().stream()
+                        .filter(member -> !member.lostItsData() && !hasLogOfZeros(member))
+                        .map(Member::id)
+                        .collect(toSet()));
+    }
+
+    private static boolean hasLogOfZeros(Member member) {
+        return member.instance()
+                .filter(instance -> instance.has(Cause.LOG_OF_ZEROS))
+                .isPresent();
+    }
+
     /** When so many members lost their data that the others are no quorum, no step can restore it. */
     private static Optional<Decision> unrecoverable(Situation situation) {
         if (!situation.isBootstrapped()) {
@@ -131,6 +148,8 @@ final class DataLoss {
         Set<Integer> voters = known.map(Membership::voters).orElseGet(situation.observed()::instances);
         List<Member> lost = situation.observed().members().stream()
                 .filter(member -> voters.contains(member.id()) && member.lostItsData())
+                // Such a member has all of its data, and needs no backup.
+                .filter(member -> !hasLogOfZeros(member))
                 // A member with restored data has a permit, and starts with that data.
                 .filter(member ->
                         member.instance().filter(StartPermits::isRestored).isEmpty())

@@ -2,6 +2,7 @@ package dev.ensembled.reconciler.rollout;
 
 import static java.util.stream.Collectors.joining;
 
+import dev.ensembled.reconciler.observed.Cause;
 import dev.ensembled.reconciler.observed.Instance.Phase;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Server;
@@ -36,6 +37,9 @@ import java.util.stream.Stream;
  * leader that answers wrongly looks like that, with followers that serve. Then any other server that reports that it
  * serves, in any role, and any that cannot be read, is a sign that it serves. Only if every other server can be read,
  * none of them serves, and this has been so until the progress deadline, is it known that it does not serve.
+ *
+ * <p>No time is required for a server whose log shows that the leader's data is too large for it: it cannot be about to
+ * serve, and its attempts interrupt its answers so often that the sources would never agree for long.
  *
  * <p>The status has the time since which the sources have agreed: in it, a member whose report is contradicted is
  * unknown. In doubt, an instance leaves only as a healthy member does: {@link Unready}.
@@ -102,6 +106,11 @@ public final class Evidence {
         Optional<String> contradiction = contradicted(situation);
         if (contradiction.isPresent()) {
             return Closed.because(contradiction.get());
+        }
+        if (member.instance()
+                .filter(instance -> instance.has(Cause.RECORD_TOO_LARGE))
+                .isPresent()) {
+            return Optional.empty();
         }
         boolean agreed = situation.hasQuorumWithout(member.id())
                 ? agreedFor(situation, AGREED_FOR)

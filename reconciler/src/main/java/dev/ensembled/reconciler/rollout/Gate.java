@@ -58,25 +58,31 @@ public enum Gate {
             SERVERS,
             "the server can be read again.",
             "if it stalls: repair the node or the network; a push does not help. If the server closes "
-                    + "connections without a response, its connections are used up: see below. If a node never comes "
+                    + "connections without a response, its connections are used up. If a node never comes "
                     + "back, kubectl delete node NAME releases its pods."),
     MEMBER_DOWN(SERVERS, "the member is back.", ""),
     ONE_LEADER(SERVERS, "an election or a synchronization has ended.", ""),
     CONFIG_VERSION(SERVERS, "the members that are behind have received the newest one.", ""),
     MEMBER_ROLE(SERVERS, "the server has taken its role.", "if it stalls: delete its pod."),
-    DATA_LOST(PEOPLE, "enough members have their data again.", "see below."),
-    DATA_BEHIND(PEOPLE, "the member has that data again, or a person has accepted the loss.", "see below."),
+    DATA_LOST(
+            PEOPLE,
+            "enough members have their data again.",
+            "restore the volumes if they still exist. Otherwise restore the newest backup, which loses every later write."),
+    DATA_BEHIND(
+            PEOPLE,
+            "the member has that data again, or a person has accepted the loss.",
+            "restart no server, and recover the newer data. If no copy of it exists, accept the loss with the command in the reason."),
     SANITY_TEST(
             SERVERS,
             "the test has passed.",
-            "if it stalls: the reason names the member and ZooKeeper's error, see below."),
+            "if it stalls: correct the error that the reason names. If a push caused it, push a fix or a revert."),
     SETTLE(SERVERS, "that time has passed.", ""),
     // A member that does not come back
     MEMBER_UNSCHEDULABLE(
             PEOPLE,
             "",
             "read the scheduler's message in the reason; add a node, or push another placement or other "
-                    + "resources. If the volume is bound to a node that will not come back: see below."),
+                    + "resources. If the volume is bound to a node that will not come back, and the other voters serve and are a quorum, delete its PVC, then the pod."),
     MEMBER_IMAGE(PEOPLE, "", "push an image that exists, or a pull secret in podTemplate."),
     MEMBER_VOLUME(PEOPLE, "", "the pod's events are in the reason; repair the storage, or push a revert."),
     MEMBER_NOT_STARTING(PEOPLE, "", "the platform's reason is in the reason; repair what it names, or push a revert."),
@@ -86,6 +92,14 @@ public enum Gate {
             "",
             "if the heap is full (OutOfMemory): raise spec.jvm.heap and push; members that ended get it "
                     + "first, without waiting for the others."),
+    MEMBER_MAX_BUFFER(
+            PEOPLE, "", "push a revert, or the larger -Djute.maxbuffer that the reason names, in spec.jvm.options."),
+    MEMBER_LOG_ZEROS(
+            PEOPLE,
+            "",
+            "make sure that all other members with data are running, then move the file aside with the command in the reason."),
+    MEMBER_EPOCH(
+            PEOPLE, "", "move its data aside with the command in the reason; it then joins again as a new member."),
     MEMBER_NOT_LISTENING(PEOPLE, "", "read the server's log."),
     MEMBER_NOT_SERVING(
             PEOPLE, "", "look for a configuration that its peers do not share, or a network problem between them."),

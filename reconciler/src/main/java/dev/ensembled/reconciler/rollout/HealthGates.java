@@ -54,8 +54,8 @@ final class HealthGates {
     }
 
     /**
-     * Rule 1: an unknown member is never healthy. A terminating member is expected to stop answering: the next gate
-     * waits for it.
+     * Rule 1: an unknown member is never healthy. A member that terminates or starts is expected not to answer: the next
+     * gate waits for it.
      */
     private static Optional<Closed> everyMemberIsKnown(Situation situation) {
         return situation.counted().stream()
@@ -63,6 +63,7 @@ final class HealthGates {
                 .filter(member -> member.instance()
                         .filter(instance -> instance.phase() == Phase.TERMINATING)
                         .isEmpty())
+                .filter(member -> !UnavailableMember.isStarting(situation, member))
                 .findFirst()
                 .flatMap(member -> UnavailableMember.of(situation, member));
     }
@@ -70,13 +71,14 @@ final class HealthGates {
     /**
      * Rules 2, 5 and 6: no member is down, terminating or syncing; a member that is not back by its deadline stalls the
      * ensemble. While there is no leader, a member that looks for a leader may only lack the members that do not run,
-     * so these are reported before it.
+     * so these are reported before it. A member whose log names what a person has to repair comes first of all.
      */
     private static Optional<Closed> everyMemberServes(Situation situation) {
         boolean noLeader = situation.observed().leader().isEmpty();
         return situation.counted().stream()
                 .filter(member -> !member.isHealthy())
-                .min(Comparator.comparing(member -> noLeader && member.server().isNotServing()))
+                .min(Comparator.comparing((Member member) -> !UnavailableMember.needsRepair(situation, member))
+                        .thenComparing(member -> noLeader && member.server().isNotServing()))
                 .flatMap(member -> UnavailableMember.of(situation, member));
     }
 

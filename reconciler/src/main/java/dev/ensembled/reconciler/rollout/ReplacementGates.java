@@ -89,8 +89,7 @@ final class ReplacementGates {
         }
         boolean alone = situation.counted().size() == 1;
         boolean spare = situation.hasQuorumWithout(member.id()) && othersAreHealthy(situation);
-        // A member that ran out of memory would run out of memory again at that revision.
-        return neverStarted() || alone || spare || situation.isPastDeadline(member) || instance.ranOutOfMemory()
+        return neverStarted() || alone || spare || situation.isPastDeadline(member) || instance.wouldFailAgain()
                 ? Optional.empty()
                 : Closed.because("member " + member.id() + " may be needed for a quorum");
     }
@@ -157,7 +156,7 @@ final class ReplacementGates {
     /** The test may have failed through a former instance of the other member, so after a revert it says nothing. */
     private boolean isUntested(Situation situation, Member other) {
         boolean mayFail = FailingSanityTest.failsThrough(situation, other)
-                || (lastTested(situation) != null && instance.phase() == Phase.RUNNING && !instance.ranOutOfMemory());
+                || (lastTested(situation) != null && instance.phase() == Phase.RUNNING && !instance.wouldFailAgain());
         return FailingSanityTest.keptFailing(situation, other, instance)
                 || (mayFail && !situation.isPastDeadline(member));
     }

@@ -1,5 +1,6 @@
 package dev.ensembled.reconciler.rollout;
 
+import dev.ensembled.reconciler.observed.Cause;
 import dev.ensembled.reconciler.observed.Instance.Problem;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
@@ -22,10 +23,7 @@ final class Shortage {
                 ? "Its container used more memory than its limit. The JVM needs more than its heap ("
                         + spec.jvm().heap() + "): raise resources.limits.memory of the container zookeeper in"
                         + " spec.podTemplate, or remove resources there, so that the limit follows spec.jvm.heap"
-                : "Its data does not fit into its heap ("
-                        + spec.jvm().heap()
-                        + "): raise spec.jvm.heap and push; members that ended get the larger heap first. No data is"
-                        + " lost";
+                : Cause.HEAP_FULL.explanation() + " (" + spec.jvm().heap() + "): " + Cause.HEAP_FULL.remedy();
     }
 
     /**

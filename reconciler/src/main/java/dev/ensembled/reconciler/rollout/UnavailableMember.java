@@ -1,5 +1,7 @@
 package dev.ensembled.reconciler.rollout;
 
+import dev.ensembled.reconciler.observed.Cause;
+import dev.ensembled.reconciler.observed.Diagnosis;
 import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Instance.Phase;
 import dev.ensembled.reconciler.observed.Instance.Problem;
@@ -16,6 +18,12 @@ import java.util.Optional;
 final class UnavailableMember {
     /** About the interval at which members that move data are observed. */
     private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(10);
+
+    /** A start that takes longer than this, or than the progress deadline, is late: what is in its way is reported. */
+    private static final Duration USUAL_START = Duration.ofSeconds(60);
+
+    /** A server also closes its connections for a moment whenever it loses its leader. */
+    private static final Duration LONGER_THAN_AN_ELECTION = Duration.ofSeconds(5);
 
     private final Situation situation;
     private final Member member;
@@ -34,11 +42,26 @@ final class UnavailableMember {
                 .map(closed -> PeerNames.explain(situation, member, closed));
     }
 
+    /** Whether the member has just been started, and nothing says that it will not serve. */
+    static boolean isStarting(Situation situation, Member member) {
+        return new UnavailableMember(situation, member).isStarting();
+    }
+
+    /** Whether the log of the member reveals a cause that only a person can remove. */
+    static boolean needsRepair(Situation situation, Member member) {
+        return new UnavailableMember(situation, member).repairGate().isPresent();
+    }
+
     private Optional<Closed> closed() {
-        String reason = "member " + member.id() + " " + state()
-                + ReplacementGates.explain(situation, member)
-                        .map(held -> "; it is outdated, and is not replaced because " + held)
-                        .orElse("");
+        Optional<Gate> repair = repairGate().filter(gate -> !isOutdated() || progressDeadline.hasPassed());
+        if (repair.isPresent()) {
+            Diagnosis found = diagnosis().orElseThrow();
+            return Closed.stalledAs(
+                    repair.get(),
+                    "member " + member.id() + " cannot serve (" + found.signature() + ")" + notReplaced() + ". "
+                            + explain(found));
+        }
+        String reason = "member " + member.id() + " " + state() + notReplaced();
         if (ranOutOfMemory() && !isOutdated()) {
             return Closed.stalledAs(Gate.MEMBER_OUT_OF_MEMORY, reason + ". " + Shortage.of(situation, member));
         }
@@ -51,6 +74,50 @@ final class UnavailableMember {
             return Closed.until(deadline, reason);
         }
         return progressDeadline.isProgressing() ? late(reason) : failed(reason);
+    }
+
+    private String notReplaced() {
+        return ReplacementGates.explain(situation, member)
+                .map(held -> "; it is outdated, and is not replaced because " + held)
+                .orElse("");
+    }
+
+    private Optional<Diagnosis> diagnosis() {
+        return member.instance()
+                .filter(instance -> !member.serves())
+                .filter(instance -> instance.phase() == Phase.RUNNING || instance.phase() == Phase.CRASHED)
+                .flatMap(Instance::diagnosis);
+    }
+
+    private static String explain(Diagnosis found) {
+        return found.cause().explanation() + ": " + found.remedy();
+    }
+
+    /** The gate for a cause that time does not remove, so that the ensemble stalls without waiting for the deadline. */
+    private Optional<Gate> repairGate() {
+        return diagnosis().flatMap(found -> switch (found.cause()) {
+            case RECORD_TOO_LARGE -> Optional.of(Gate.MEMBER_MAX_BUFFER);
+            case LOG_OF_ZEROS ->
+                Optional.of(Gate.MEMBER_LOG_ZEROS).filter(gate -> !DataLoss.quorumHasItsData(situation));
+            // Without a quorum, its data may be needed, and the next leader may have a higher epoch.
+            case EPOCH_AHEAD -> Optional.of(Gate.MEMBER_EPOCH).filter(gate -> situation.hasQuorumWithout(member.id()));
+            // Memory is judged by the problem of the instance, and ZooKeeper frees space when it starts.
+            case HEAP_FULL, DISK_FULL, DISK_INACCESSIBLE -> Optional.empty();
+        });
+    }
+
+    private boolean isStarting() {
+        return !member.serves()
+                && member.instance()
+                        .filter(instance -> instance.starting() && instance.phase() == Phase.RUNNING)
+                        .filter(instance -> instance.diagnosis().isEmpty() && !instance.ranOutOfMemory())
+                        .isPresent()
+                && !member.lostItsData()
+                && !progressDeadline.hasPassed()
+                && progressDeadline
+                        .since()
+                        .filter(since -> situation.now().isBefore(since.plus(USUAL_START)))
+                        .isPresent();
     }
 
     private Optional<Closed> late(String reason) {
@@ -73,11 +140,22 @@ final class UnavailableMember {
     }
 
     private String state() {
+        if (isStarting()) {
+            boolean first = !situation.isBootstrapped() || !situation.members().has(member.id());
+            return (first ? "is starting: " : "is restarting: ")
+                    + (member.answers() ? member.server().detail() : "its server does not answer yet");
+        }
+        if (isTerminating()) {
+            return "is terminating";
+        }
+        if (member.isUnknown() && member.server().isUnknown() && !isUnreadableForLong() && anotherRestarts()) {
+            return "cannot be read at the moment, while another member is restarting";
+        }
         if (member.isUnknown()) {
             return "cannot be read: "
                     + (member.server().isUnknown()
                             ? member.server().detail()
-                                    + (member.server().turnedAway() ? Shortage.ofConnections(situation) : "")
+                                    + (keepsClosingConnections() ? Shortage.ofConnections(situation) : "")
                             : member.instance().map(UnavailableMember::describe).orElse(""));
         }
         if (member.instance().isEmpty()) {
@@ -94,8 +172,7 @@ final class UnavailableMember {
         return switch (instance.phase()) {
             case PENDING -> "has not started: " + describe(instance);
             case CRASHED -> "is not running: " + describe(instance);
-            case TERMINATING -> "is terminating";
-            case RUNNING, UNKNOWN ->
+            case RUNNING, TERMINATING, UNKNOWN ->
                 member.serves()
                         ? "serves, but is not ready"
                         : "runs, but is " + detail()
@@ -103,6 +180,30 @@ final class UnavailableMember {
                                         ? "; it ran out of memory before: " + describe(instance)
                                         : "");
         };
+    }
+
+    private boolean isTerminating() {
+        return member.instance()
+                .filter(instance -> instance.phase() == Phase.TERMINATING)
+                .isPresent();
+    }
+
+    /** If that is the leader, the others change their role while they are read. */
+    private boolean anotherRestarts() {
+        return situation.counted().stream()
+                .filter(other -> other.id() != member.id())
+                .map(other -> new UnavailableMember(situation, other))
+                .anyMatch(other -> other.isTerminating() || other.isStarting());
+    }
+
+    private boolean keepsClosingConnections() {
+        return member.server().turnedAway() && diagnosis().isEmpty() && isUnreadableForLong();
+    }
+
+    private boolean isUnreadableForLong() {
+        return unreadableSince()
+                .filter(since -> !situation.now().isBefore(since.plus(LONGER_THAN_AN_ELECTION)))
+                .isPresent();
     }
 
     private String detail() {
@@ -215,11 +316,14 @@ final class UnavailableMember {
             return "Repair the cause; the rollout continues when the member can be read. A push does not help: a"
                     + " member that may be serving is not replaced";
         }
-        if (member.instance()
-                .filter(instance -> instance.phase() == Phase.TERMINATING)
-                .isPresent()) {
+        if (isTerminating()) {
             return "Its node does not end it: repair the node or, if it never comes back, delete the node. A push does"
                     + " not help";
+        }
+        Optional<Diagnosis> disk = diagnosis()
+                .filter(found -> found.cause() == Cause.DISK_FULL || found.cause() == Cause.DISK_INACCESSIBLE);
+        if (disk.isPresent()) {
+            return explain(disk.get());
         }
         return situation.isBootstrapped()
                 ? "Push a fix or a revert, or repair the cause"

@@ -84,6 +84,30 @@ contents() {
 # whose server has started with its own data uses none.
 is_known_unreadable() { [ -s "$unreadable" ] && [ "$(head -n 1 "$unreadable")" = "$(contents)" ]; }
 
+# Prints the name of the newest transaction log if it contains only zeros, as after a power failure. An empty file does not
+# count, since ZooKeeper deletes that itself.
+log_of_zeros() {
+    local newest='' highest=-1 file zxid
+    for file in "$log"/version-2/log.*; do
+        zxid=${file##*/log.}
+        if [[ $zxid =~ ^[0-9a-f]{1,16}$ ]] && ((16#$zxid > highest)); then
+            highest=$((16#$zxid))
+            newest=$file
+        fi
+    done
+    [ -s "$newest" ] && cmp -s -n "$(stat -c %s "$newest")" "$newest" /dev/zero && printf '%s\n' "${newest##*/}"
+}
+
+# Such a file holds no transaction, and no other server has writes that a start without it could overrule.
+move_log_of_zeros_aside_if_alone() {
+    local name
+    if has_data && lists_me && [ "$(grep -c '^server\.' "$(newest_membership)")" = 1 ] &&
+        ! belongs_to_another >/dev/null && name=$(log_of_zeros); then
+        say "moving $name, which contains only zeros, to $log"
+        mv "$log/version-2/$name" "$log/$name"
+    fi
+}
+
 # Only the latest database is kept aside, and an empty database does not replace one that has data.
 put_aside() {
     local directory

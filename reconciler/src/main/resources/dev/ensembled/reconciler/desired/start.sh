@@ -147,6 +147,8 @@ pass() {
         take_membership_of_former_owner
     elif goes_on_joining; then
         take_membership_from_permit
+    elif has_data && lists_me && reason=$(log_of_zeros); then
+        await_permit_to_join $CORRUPT "the newest transaction log, $reason, contains only zeros" ""
     elif is_known_unreadable; then
         await_permit_to_join $CORRUPT "server $id could not read its data when it started last" \
             ": $(tail -n +2 "$unreadable")"
@@ -214,6 +216,7 @@ configure_users() {
 
 who_am_i
 move_log_to_its_volume
+move_log_of_zeros_aside_if_alone
 pass
 configure
 configure_users

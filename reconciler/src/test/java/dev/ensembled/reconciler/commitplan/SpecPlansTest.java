@@ -24,6 +24,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Moves, renames and removals, as the plan of a commit explains them. */
 class SpecPlansTest {
@@ -62,6 +64,32 @@ class SpecPlansTest {
                 .filter(plan -> plan.id().equals(id))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "8388608, , 8388608 to 1048575",
+        "0x800000, 2097152, 8388608 to 2097152",
+        "2097152, 8388608,",
+        ", 8388608,",
+        "500000, ,"
+    })
+    void loweringARaisedMaxBufferIsWarnedOf(String before, String after, String warned) {
+        stores(KAFKA, withMaxBuffer(before), "kafka.yaml");
+        defines(KAFKA, withMaxBuffer(after), "kafka.yaml");
+
+        assertThat(of(KAFKA).action()).isEqualTo(Action.UPDATE);
+        if (warned == null) {
+            assertThat(of(KAFKA).reason()).isNull();
+        } else {
+            assertThat(of(KAFKA).reason()).startsWith("warning: jute.maxbuffer goes down from " + warned + " bytes");
+        }
+    }
+
+    private static EnsembleSpec withMaxBuffer(String bytes) {
+        return SpecSketch.of(3)
+                .options(bytes == null ? List.of() : List.of("-Djute.maxbuffer=" + bytes))
+                .build();
     }
 
     @Test

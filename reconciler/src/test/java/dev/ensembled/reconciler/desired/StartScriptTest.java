@@ -3,6 +3,7 @@ package dev.ensembled.reconciler.desired;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import dev.ensembled.reconciler.observed.Cause;
 import dev.ensembled.reconciler.observed.Instance.Disk;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  * decision.
  */
 class StartScriptTest extends StartScriptFixture {
+    private static final String ZEROS = "\0".repeat(100_000);
+
     @Test
     void bootstrapServerTakesItsIdFromItsOrdinalAndStartsEmpty() throws Exception {
         permit("bootstrap", "server.2=b", "server.3=c");
@@ -472,6 +475,47 @@ class StartScriptTest extends StartScriptFixture {
         write("config/zoo.cfg", "jute.maxbuffer=4194304\n");
 
         assertThat(run("kafka-2")).isEqualTo(7);
+    }
+
+    @Test
+    void onlyServerMovesALogOfZerosAside() throws Exception {
+        haveLogs("server.3=c", "ZKLG", ZEROS);
+
+        assertThat(run("kafka-2")).isEqualTo(7);
+
+        assertThat(directory.resolve("datalog/version-2/log.100")).doesNotExist();
+        assertThat(read("datalog/log.100")).isEqualTo(ZEROS);
+        assertThat(read("datalog/version-2/log.ff")).isEqualTo("ZKLG");
+    }
+
+    @Test
+    void serverWithPeersReportsALogOfZerosAndKeepsIt() throws Exception {
+        haveLogs("server.3=c\nserver.4=d:observer", "ZKLG", ZEROS);
+
+        assertThat(Disk.ofExitCode(run("kafka-2"))).isEqualTo(Disk.CORRUPT);
+
+        assertThat(Cause.in(read("last-words"))).contains(Cause.LOG_OF_ZEROS);
+        assertThat(directory.resolve("datalog/version-2/log.100")).exists();
+        assertThat(directory.resolve("arguments")).doesNotExist();
+    }
+
+    @Test
+    void logThatIsNotTheNewestOrHasAnyContentIsLeftToZooKeeper() throws Exception {
+        for (String newest : List.of(ZEROS + "x", "")) {
+            haveLogs("server.3=c", ZEROS, newest);
+
+            assertThat(run("kafka-2")).isEqualTo(7);
+
+            assertThat(read("datalog/version-2/log.ff")).isEqualTo(ZEROS);
+            assertThat(read("datalog/version-2/log.100")).isEqualTo(newest);
+        }
+    }
+
+    private void haveLogs(String membership, String older, String newest) throws Exception {
+        haveData("kept");
+        write("data/ensembled/zoo.cfg.dynamic.100000000", membership + "\n");
+        write("datalog/version-2/log.ff", older);
+        write("datalog/version-2/log.100", newest);
     }
 
     /** A server that started on its own data could not read it, and its pod was replaced. */

@@ -45,6 +45,7 @@ class GateDocumentationTest {
     void sectionSaysWhenTheGateOpensAndWhatToDoInItsWords(Gate gate) throws Exception {
         assertThat(gate.opensWhen()).isEqualTo(item(section(gate), "Opens when"));
         assertThat(gate.whatToDo()).isEqualTo(item(section(gate), "What to do"));
+        assertThat(gate.whatToDo().orElse("")).doesNotContain("below");
         assertThat(gate.opensWhen().or(gate::whatToDo)).isPresent();
     }
 

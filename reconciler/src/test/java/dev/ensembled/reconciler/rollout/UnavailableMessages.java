@@ -24,7 +24,8 @@ final class UnavailableMessages {
     private UnavailableMessages() {}
 
     static List<ClosedGate> all() {
-        return Stream.of(unknown(), waiting(), stalledBeforeItRuns(), stalledWhileItRuns(), bootstrapping())
+        return Stream.of(
+                        unknown(), waiting(), stalledBeforeItRuns(), stalledWhileItRuns(), diagnosed(), bootstrapping())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -191,6 +192,43 @@ final class UnavailableMessages {
                 ClosedGate.of(
                         "A server serves, and its pod is not ready until the progress deadline",
                         second().notReady().readySince(TOO_LONG_AGO).scene()));
+    }
+
+    private static List<ClosedGate> diagnosed() {
+        return List.of(
+                ClosedGate.of(
+                        "A server has just been started, and does not answer",
+                        second().unknown().startedAt(JUST_NOW).scene()),
+                ClosedGate.of(
+                        "A server was started a minute ago, and does not answer",
+                        second().unknown().startedAt(Scene.NOW.minusSeconds(60)).scene()),
+                ClosedGate.of(
+                        "A pod terminates, and does not answer",
+                        second().terminating().unknown().scene()),
+                ClosedGate.of(
+                        "A server does not answer for a moment while another one terminates",
+                        second().turnedAway().member(1).terminating().scene()),
+                ClosedGate.of(
+                        "A server closes a connection for the first time",
+                        second().turnedAway().scene()),
+                ClosedGate.of(
+                        "A server ends on a full volume",
+                        second().crashed()
+                                .logging("java.io.IOException: No space left on device")
+                                .scene()),
+                ClosedGate.of(
+                        "A server cannot load a large record",
+                        second().crashed()
+                                .readySince(JUST_NOW)
+                                .logging(CausesTest.TOO_LARGE)
+                                .scene()),
+                ClosedGate.of("Two of three servers have a log of zeros", CausesTest.zerosOnAMajority()),
+                ClosedGate.of(
+                        "A server has a higher epoch than the leader",
+                        second().turnedAway()
+                                .startedAt(JUST_NOW)
+                                .logging(CausesTest.EPOCH)
+                                .scene()));
     }
 
     private static Scene nonCommitting() {

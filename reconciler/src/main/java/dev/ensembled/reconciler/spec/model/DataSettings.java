@@ -16,6 +16,8 @@ public final class DataSettings {
 
     private static final String OPTION = "-D" + MAX_BUFFER + "=";
 
+    private static final long DEFAULT_MAX_BUFFER = 0xfffff;
+
     private DataSettings() {}
 
     /** Returns those that a spec has, for a backup of the data. */
@@ -35,6 +37,26 @@ public final class DataSettings {
         return TIME_TO_LIVE.stream()
                 .filter(key -> needed.containsKey(key) && !spec.config().containsKey(key))
                 .findFirst();
+    }
+
+    /** Returns a warning if a change lowers a raised {@code jute.maxbuffer}. Only the servers' files show whether it is still needed. */
+    public static Optional<String> loweredMaxBuffer(EnsembleSpec before, EnsembleSpec after) {
+        long from = maxBuffer(before);
+        long to = maxBuffer(after);
+        return from > DEFAULT_MAX_BUFFER && to < from
+                ? Optional.of("warning: " + MAX_BUFFER + " goes down from " + from + " to " + to + " bytes. If a larger"
+                        + " znode or transaction exists, even only in a server's snapshots or transaction logs, the first"
+                        + " restarted server cannot read it, and the rollout stalls until the change is reverted")
+                : Optional.empty();
+    }
+
+    /** As the server reads it, which also accepts hexadecimal numbers and ignores a value that is no number. */
+    private static long maxBuffer(EnsembleSpec spec) {
+        try {
+            return Integer.decode(of(spec).getOrDefault(MAX_BUFFER, ""));
+        } catch (NumberFormatException e) {
+            return DEFAULT_MAX_BUFFER;
+        }
     }
 
     /** Returns what to add to a spec before its servers start from a backup; empty if it has everything. */

@@ -1,0 +1,72 @@
+package dev.ensembled.local.process;
+
+import dev.ensembled.reconciler.observed.Diagnosis;
+import dev.ensembled.reconciler.observed.Server;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** What the logs of a server on this machine reveal, and the commands that repair it. */
+record ServerTroubles(ServerDirectory files, SlotState state) implements Diagnosis.Commands {
+    /** A server that cannot sync tries again, and logs the reason each time. */
+    private static final Duration RECENT = Duration.ofSeconds(25);
+
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss").withZone(ZoneId.systemDefault());
+    private static final Pattern DATED = Pattern.compile("[0-9]{4}-[0-9]{2}-[0-9]{2} ");
+
+    /** A server that answers has loaded its data, so the exit of the process before it is out of date then. */
+    Optional<Diagnosis> diagnosis(Server server, Instant now) {
+        if (server.isServing()) {
+            return Optional.empty();
+        }
+        Optional<Diagnosis> ofSync = state.running() ? Diagnosis.ofSync(recentLog(now), this) : Optional.empty();
+        return ofSync.or(() -> server.isNotServing() ? Optional.empty() : Diagnosis.ofExit(state.message(), this));
+    }
+
+    private String recentLog(Instant now) {
+        String from = TIME.format(now.minus(RECENT));
+        return (read(files.earlierTroubles()) + read(files.troubles()))
+                .lines()
+                .dropWhile(line -> !DATED.matcher(line).lookingAt() || line.compareTo(from) < 0)
+                .collect(Collectors.joining("\n"));
+    }
+
+    /** The file is bounded by its rotation, during which it may be missing. */
+    private static String read(Path log) {
+        try {
+            return Files.readString(log, StandardCharsets.ISO_8859_1);
+        } catch (IOException e) {
+            return "";
+        }
+    }
+
+    @Override
+    public String moveLogAside(String fileName) {
+        return "mv " + quoted(files.datalog().resolve(ServerDisk.DATABASE).resolve(fileName)) + " "
+                + quoted(files.datalog());
+    }
+
+    @Override
+    public String moveDataAsideAndRestart() {
+        String database = quoted(files.data().resolve(ServerDisk.DATABASE));
+        return "mv " + database + " " + database + ".$(date +%s)"
+                + state.record()
+                        .filter(process -> state.running())
+                        .map(ProcessRecord::pid)
+                        .map(pid -> " && kill -9 " + pid)
+                        .orElse("");
+    }
+
+    private static String quoted(Path path) {
+        return "'" + path.toAbsolutePath().toString().replace("'", "'\\''") + "'";
+    }
+}

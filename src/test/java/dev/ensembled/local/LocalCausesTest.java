@@ -1,0 +1,250 @@
+package dev.ensembled.local;
+
+import static dev.ensembled.local.LocalEnsemble.ID;
+import static dev.ensembled.local.LocalEnsemble.address;
+import static dev.ensembled.local.LocalEnsemble.member;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ensembled.reconciler.cycle.ReconcileCycle.Result;
+import dev.ensembled.reconciler.desired.Desired;
+import dev.ensembled.reconciler.observed.Member;
+import dev.ensembled.reconciler.observed.Observed;
+import dev.ensembled.reconciler.rollout.Decision;
+import dev.ensembled.stub.RolloutBuilder;
+import dev.ensembled.stub.SpecBuilder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Real servers whose log has the cause of their failure: the status names it, and its remedy heals without a loss. */
+@Tag("long")
+@Timeout(400)
+class LocalCausesTest {
+    private static final String RAISED = "-Djute.maxbuffer=8388608";
+
+    @TempDir
+    Path dir;
+
+    private LocalEnsemble ensemble;
+
+    /** The gate and the reason of each cycle. */
+    private final Set<String> reported = new LinkedHashSet<>();
+
+    @BeforeEach
+    void open() throws Exception {
+        ensemble = new LocalEnsemble(dir);
+    }
+
+    @AfterEach
+    void endEveryServer() throws Exception {
+        ensemble.close();
+    }
+
+    @ParameterizedTest(name = "servers restarted: {0}")
+    @ValueSource(booleans = {false, true})
+    void oversizedTransactionIsHealedByALargerBuffer(boolean restarted) throws Exception {
+        // Given a session whose ephemeral znodes have more than 2 MiB of names
+        Observed before = ensemble.settle(desired(3));
+        create(before, "/kept", 1);
+        ZooKeeper client = LoadingClient.connect(address(before, 1).toString());
+        for (int batch = 0; batch < 35; batch++) {
+            client.multi(IntStream.range(batch * 100, batch * 100 + 100)
+                    .mapToObj(n ->
+                            Op.create("/kept/" + "e".repeat(700) + n, null, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL))
+                    .toList());
+        }
+
+        // When it is closed, by one transaction that the leader writes and no server can read
+        client.close(1_000);
+        Result stalled = drive(Result::stalled);
+        if (restarted) {
+            cutPower();
+            stalled = drive(result -> result.stalled()
+                    && result.observed().members().stream()
+                            .anyMatch(member -> member.instance().orElseThrow().knownNotRunning()));
+        }
+
+        // Then no data counts as lost
+        assertThat(gate(stalled)).isEqualTo("member-max-buffer");
+        assertThat(stalled.decision().reason()).contains("Unreasonable length", "-Djute.maxbuffer=4194304");
+        Observed healed = settle(desired(3, "-Djute.maxbuffer=4194304"));
+        assertThat(reported).noneMatch(report -> report.contains("data-lost") || report.contains("backup"));
+        assertEveryServerHas(healed, "/kept", 1);
+        assertNothingWasPutAside();
+    }
+
+    @Test
+    void loweredBufferIsNamedAndARevertHeals() throws Exception {
+        Observed before = ensemble.settle(desired(3, RAISED));
+        create(before, "/large", 4_000_000);
+
+        ensemble.accept(desired(3).spec());
+        Result stalled = drive(Result::stalled);
+
+        assertThat(gate(stalled)).isEqualTo("member-max-buffer");
+        assertThat(stalled.decision().reason()).contains("Unreasonable length", "revert");
+        Instant end = Instant.now().plusSeconds(5);
+        Result later = drive(result -> Instant.now().isAfter(end));
+        assertThat(later.status().voters()).containsExactly(1, 2, 3);
+        assertEveryServerHas(settle(desired(3, RAISED)), "/large", 4_000_000);
+        assertNothingWasPutAside();
+    }
+
+    @Test
+    void onlyServerSetsALogOfZerosAside() throws Exception {
+        create(ensemble.settle(desired(1)), "/kept", 1);
+
+        cutPower(1);
+
+        assertThat(drive(result -> result.stalled() || isDone(result)).stalled())
+                .isFalse();
+        assertEveryServerHas(ensemble.observe(desired(1)), "/kept", 1);
+        assertThat(server(1).resolve("datalog/log.100001000")).exists();
+    }
+
+    @Test
+    void logOfZerosOnAMajorityIsHealedByTheCommandInTheReason() throws Exception {
+        create(ensemble.settle(desired(3)), "/kept", 1);
+
+        cutPower(1, 2);
+
+        Result stalled = drive(Result::stalled);
+        assertThat(gate(stalled)).isEqualTo("member-log-zeros");
+        assertThat(server(1).resolve("datalog/version-2/log.100001000")).exists();
+        ensemble.await(desired(3), observed -> member(observed, 3).answers());
+        runCommandIn(stalled);
+        // The other one joins again by itself, since there is a quorum without it
+        assertEveryServerHas(settle(desired(3)), "/kept", 1);
+        assertThat(reported).noneMatch(report -> report.contains("data-lost") || report.contains("backup"));
+    }
+
+    @Test
+    void followerWithAHigherEpochIsHealedByTheCommandInTheReason() throws Exception {
+        Observed before = ensemble.settle(desired(3));
+        create(before, "/kept", 1);
+        int follower = before.members().stream()
+                .filter(member -> !member.leads())
+                .findFirst()
+                .orElseThrow()
+                .id();
+
+        Files.writeString(server(follower).resolve("data/version-2/acceptedEpoch"), "7");
+        ensemble.signal("KILL", follower);
+
+        Result stalled = drive(Result::stalled);
+        assertThat(gate(stalled)).isEqualTo("member-epoch");
+        assertThat(stalled.decision().reason())
+                .contains("is less than accepted epoch, 7")
+                .doesNotContain("revert");
+        // The server closes all connections after each attempt to follow
+        Instant end = Instant.now().plusSeconds(15);
+        drive(result -> {
+            assertThat(gate(result)).isEqualTo("member-epoch");
+            return Instant.now().isAfter(end);
+        });
+        runCommandIn(stalled);
+        assertEveryServerHas(settle(desired(3)), "/kept", 1);
+        assertThat(reported).noneMatch(report -> report.contains("connection limit"));
+    }
+
+    @Test
+    void healthyRollRaisesNoSuspicion() throws Exception {
+        ensemble.settle(desired(3));
+
+        settle(desired(3, RAISED));
+
+        assertThat(reported)
+                .anyMatch(report -> report.contains("is restarting"))
+                .noneMatch(report ->
+                        report.matches(".*(NetworkPolicy|overloaded|connection limit|is down|server's log).*"));
+    }
+
+    private static Desired desired(int voters, String... options) {
+        return Desired.of(
+                ID,
+                SpecBuilder.voters(voters)
+                        .jvm("128Mi", options)
+                        .rollout(RolloutBuilder.unsettled().progressDeadline(Duration.ofSeconds(90)))
+                        .build(),
+                1);
+    }
+
+    private Result drive(Predicate<Result> expected) throws InterruptedException {
+        return ensemble.drive(result -> {
+            reported.add(gate(result) + ": " + result.decision().reason());
+            return expected.test(result);
+        });
+    }
+
+    private Observed settle(Desired desired) throws InterruptedException {
+        ensemble.accept(desired.spec());
+        return drive(LocalCausesTest::isDone).observed();
+    }
+
+    private static boolean isDone(Result result) {
+        return result.decision() instanceof Decision.Done;
+    }
+
+    private static String gate(Result result) {
+        return result.decision().closedGate().map(Object::toString).orElse("");
+    }
+
+    /** Ends all servers, and leaves these with a new log whose blocks were allocated and never written. */
+    private void cutPower(int... ids) throws IOException {
+        ensemble.platform().endAll();
+        ensemble.platform().close();
+        for (int id : ids) {
+            Files.write(server(id).resolve("datalog/version-2/log.100001000"), new byte[1 << 20]);
+        }
+        ensemble.reopen();
+    }
+
+    private static void runCommandIn(Result stalled) throws Exception {
+        String reason = stalled.decision().reason();
+        Process shell = new ProcessBuilder("sh", "-c", reason.substring(reason.lastIndexOf(": mv ") + 2)).start();
+        assertThat(shell.waitFor()).as(reason).isZero();
+    }
+
+    private static void create(Observed observed, String path, int bytes) throws Exception {
+        ZooKeeper client = LoadingClient.connect(address(observed, 1).toString());
+        client.create(path, new byte[bytes], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        client.close(1_000);
+    }
+
+    private static void assertEveryServerHas(Observed observed, String path, int bytes) throws Exception {
+        for (Member member : observed.members()) {
+            ZooKeeper client =
+                    LoadingClient.connect(address(observed, member.id()).toString());
+            assertThat(client.exists(path, false).getDataLength()).isEqualTo(bytes);
+            client.close(1_000);
+        }
+    }
+
+    private void assertNothingWasPutAside() {
+        assertThat(List.of(1, 2, 3))
+                .allSatisfy(id -> assertThat(server(id).resolve("data/aside")).doesNotExist());
+    }
+
+    private Path server(int id) {
+        return dir.resolve("servers/streaming/kafka/" + id);
+    }
+}
