@@ -55,6 +55,24 @@ class PlanIT {
     }
 
     @Test
+    @Order(0)
+    void imageOfAnotherVersionIsRefusedByThePlanAndByTheDaemon() {
+        EnsembleFile next = file.with("image: docker.io/library/zookeeper:3.8.6");
+        Object template = ensemble.statefulSet().getSpec().getTemplate();
+        Instant start = Instant.now();
+
+        FilePlan plan = forwarded(next);
+        STAGE.push(next);
+
+        assertThat(plan.restarts()).isEmpty();
+        assertThat(plan.ensemble().path("ending").toString()).contains("REFUSED", "spec.image has the tag 3.8.6");
+        assertThat(STAGE.awaitStalled(ensemble, "Refused")).contains("spec.image has the tag 3.8.6");
+        assertThat(ensemble.statefulSet().getSpec().getTemplate()).isEqualTo(template);
+        STAGE.awaitSettled(ensemble, STAGE.push(file));
+        assertThat(ensemble.pods().since(start).order()).isEmpty();
+    }
+
+    @Test
     @Order(1)
     void planThroughAForwardedPortIsWhatAWatchThenSees() {
         EnsembleFile next = file.maxClientConnections(91);

@@ -102,15 +102,14 @@ class UpgradeIT {
     @Test
     @Tag("long")
     @Order(5)
-    void imageOfAnotherVersionStallsAfterOneRestart() {
+    void versionThatTheImageDoesNotHaveStallsWithoutARestart() {
         Instant start = Instant.now();
         // When the spec names one version, and an image of another version
         STAGE.push(file.with("version: 3.9.4").with("image: docker.io/library/zookeeper:3.9.5"));
-        // Then that is reported after one server was restarted without effect
+        // Then that is reported, and no server is restarted
         assertThat(STAGE.awaitStalled(ensemble, "EffectiveState")).contains("3.9.4", "3.9.5");
         STAGE.nothingRestartsFor(Duration.ofSeconds(4), ensemble);
-        String tried = ensemble.pods().since(start).order().get(0);
-        assertThat(ensemble.pods().since(start).order()).containsOnly(tried);
+        assertThat(ensemble.pods().since(start).order()).isEmpty();
         // When the version is corrected, then the ensemble is ready
         STAGE.awaitSettled(
                 ensemble, STAGE.push(file.with("version: 3.9.5").with("image: docker.io/library/zookeeper:3.9.5")));

@@ -14,6 +14,8 @@ import dev.ensembled.reconciler.observed.Observed.Replicas;
 import dev.ensembled.reconciler.observed.Volume;
 import dev.ensembled.reconciler.rollout.MembershipChange;
 import dev.ensembled.reconciler.rollout.Step;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -84,6 +86,29 @@ class KubernetesMembershipIT extends FormedEnsembleFixture {
                     .isInstanceOf(Outcome.Stale.class);
         }
         assertThat(instance(1).permit()).isEqualTo(instance.permit());
+    }
+
+    @Test
+    void permitIsRemovedFromTheObservedPodOnlyAndARejectionIsNoFailure() {
+        Instance instance = instance(2);
+        Runnable dryRun = () -> cluster.client
+                .pods()
+                .inNamespace(cluster.namespace)
+                .withName(instance.name())
+                .dryRun()
+                .patch(PatchContext.of(PatchType.JSON_MERGE), "{\"metadata\":{\"annotations\":{\"a\":\"b\"}}}");
+        platform.removePermit(desired, with(instance, instance.uid(), "1"));
+        try (var policy = new RefusingPolicy(cluster, "UPDATE", "pods", dryRun)) {
+            platform.removePermit(desired, instance);
+            assertThat(instance(2).permit()).as(policy.message()).isPresent();
+        }
+
+        TestNamespace.await("the permit to be removed", () -> {
+            platform.removePermit(desired, instance(2));
+            return !instance(2).carriesPermit();
+        });
+
+        assertThat(instance(2).uid()).isEqualTo(instance.uid());
     }
 
     private Outcome reconfigure(MembershipChange change, int member, Membership from, Membership to) {

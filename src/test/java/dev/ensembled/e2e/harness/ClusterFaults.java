@@ -85,6 +85,16 @@ public final class ClusterFaults {
         }
     }
 
+    /** Runs a scenario while the cluster has no DNS. */
+    public void withoutDns(Runnable scene) {
+        Command.of(script.toString(), "stop", "dns").run();
+        try {
+            scene.run();
+        } finally {
+            start("dns");
+        }
+    }
+
     /** Freezes the ZooKeeper server in a pod (SIGSTOP): it holds its sockets and does not answer. */
     public void pause(PodEvent pod) {
         signal("STOP", pod);

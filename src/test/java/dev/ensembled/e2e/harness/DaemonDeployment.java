@@ -163,6 +163,28 @@ public final class DaemonDeployment {
         client.pods().resource(pod().orElseThrow()).withGracePeriod(0).delete();
     }
 
+    /** Runs a scenario while no daemon runs. */
+    public void whileStopped(Runnable scene) {
+        scale(0);
+        await("the daemon has stopped").atMost(TIMEOUT).until(() -> client.pods()
+                .inNamespace(namespace)
+                .withLabels(LABELS)
+                .list()
+                .getItems()
+                .isEmpty());
+        try {
+            scene.run();
+        } finally {
+            scale(1);
+        }
+        awaitReady();
+    }
+
+    private void scale(int replicas) {
+        TestCluster.kubectl("scale", "--namespace", namespace, "deployment/ensembled", "--replicas", "" + replicas)
+                .run();
+    }
+
     /** Moves the daemon to another node than this one. */
     public void moveAwayFrom(String node) {
         if (!pod().orElseThrow().getSpec().getNodeName().equals(node)) {

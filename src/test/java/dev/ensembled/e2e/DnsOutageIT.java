@@ -1,0 +1,51 @@
+package dev.ensembled.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ensembled.e2e.harness.ClusterFaults;
+import dev.ensembled.e2e.harness.Ensemble;
+import dev.ensembled.e2e.harness.EnsembleFile;
+import dev.ensembled.e2e.harness.Stage;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** The DNS of the cluster is down: connected servers keep serving, and one that restarts cannot find its peers. */
+@Tag("long")
+@Isolated("stops the DNS of the cluster")
+@EnabledIfEnvironmentVariable(
+        named = "ENSEMBLED_TEST_CLUSTER",
+        matches = ".+",
+        disabledReason = "breaks parts of the cluster itself, so it needs ENSEMBLED_TEST_CLUSTER")
+class DnsOutageIT {
+    @RegisterExtension
+    static final Stage STAGE = new Stage("dns");
+
+    @Test
+    void noHealthyServerIsEvictedAndALostOneIsBlamedOnDns() {
+        EnsembleFile file = STAGE.file("kafka", 3);
+        Ensemble ensemble = STAGE.create(file);
+        new ClusterFaults().withoutDns(() -> {
+            // When a change is pushed, then it waits
+            Instant start = Instant.now();
+            String commit = STAGE.push(file.maxClientConnections(71));
+            assertThat(STAGE.awaitGate(ensemble, commit, "dns"))
+                    .contains("DNS does not resolve kafka-0.kafka-headless");
+            STAGE.nothingRestartsFor(Duration.ofSeconds(5), ensemble);
+            assertThat(ensemble.pods().since(start).takedowns()).isEmpty();
+            // When a pod is lost, then the status names the cause
+            STAGE.deleteAtOnce(List.of(ensemble.followers().get(0)));
+            assertThat(STAGE.awaitStalled(ensemble, "Dns"))
+                    .contains("Repair the DNS")
+                    .doesNotContain("revert");
+        });
+        // When DNS is back, then the member returns, and the change is rolled out
+        STAGE.awaitSettled(ensemble, ensemble.status("source", "commit"));
+        assertThat(ensemble.everyServerHas("maxClientCnxns", "71")).isTrue();
+    }
+}
