@@ -3,7 +3,6 @@ package dev.ensembled.reconciler.rollout;
 import static java.util.stream.Collectors.joining;
 
 import dev.ensembled.reconciler.observed.Instance;
-import dev.ensembled.reconciler.observed.Instance.Phase;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.observed.ObjectState;
@@ -54,16 +53,13 @@ final class HealthGates {
     }
 
     /**
-     * Rule 1: an unknown member is never healthy. A member that terminates or starts is expected not to answer: the next
-     * gate waits for it.
+     * Rule 1: an unknown member is never healthy. If it is known why it does not answer, the next gate reports that, and
+     * waits for it.
      */
     private static Optional<Closed> everyMemberIsKnown(Situation situation) {
         return situation.counted().stream()
                 .filter(Member::isUnknown)
-                .filter(member -> member.instance()
-                        .filter(instance -> instance.phase() == Phase.TERMINATING)
-                        .isEmpty())
-                .filter(member -> !UnavailableMember.isStarting(situation, member))
+                .filter(member -> !UnavailableMember.isSilenceExplained(situation, member))
                 .findFirst()
                 .flatMap(member -> UnavailableMember.of(situation, member));
     }

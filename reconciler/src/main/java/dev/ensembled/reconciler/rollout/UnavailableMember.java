@@ -42,9 +42,17 @@ final class UnavailableMember {
                 .map(closed -> PeerNames.explain(situation, member, closed));
     }
 
-    /** Whether the member has just been started, and nothing says that it will not serve. */
-    static boolean isStarting(Situation situation, Member member) {
-        return new UnavailableMember(situation, member).isStarting();
+    /**
+     * Whether it is known why the member does not answer: it terminates or starts, or it has only just stopped answering while a member
+     * that needs repair causes one election after the other.
+     */
+    static boolean isSilenceExplained(Situation situation, Member member) {
+        UnavailableMember silent = new UnavailableMember(situation, member);
+        return silent.isTerminating()
+                || silent.isStarting()
+                || (member.server().isUnknown()
+                        && !silent.isUnreadableForLong()
+                        && situation.counted().stream().anyMatch(other -> needsRepair(situation, other)));
     }
 
     /** Whether the log of the member reveals a cause that only a person can remove. */
@@ -53,7 +61,9 @@ final class UnavailableMember {
     }
 
     private Optional<Closed> closed() {
-        Optional<Gate> repair = repairGate().filter(gate -> !isOutdated() || progressDeadline.hasPassed());
+        // Of these causes, only a buffer that is too small may be gone at the next revision.
+        Optional<Gate> repair = repairGate()
+                .filter(gate -> gate != Gate.MEMBER_MAX_BUFFER || !isOutdated() || progressDeadline.hasPassed());
         if (repair.isPresent()) {
             Diagnosis found = diagnosis().orElseThrow();
             return Closed.stalledAs(

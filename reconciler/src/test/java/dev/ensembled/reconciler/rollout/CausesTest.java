@@ -79,6 +79,25 @@ class CausesTest {
     }
 
     @Test
+    void causeStaysReportedWhileAnotherMemberMissesOneAnswer() {
+        Scene scene = Scene.of(3).ledByNobody().member(2).logging(TOO_LARGE).scene();
+
+        scene.member(1).turnedAway().inDoubtUntil(JUST_NOW);
+        assertThat(next(scene).closedGate()).contains(Gate.MEMBER_MAX_BUFFER);
+
+        scene.member(1).inDoubtUntil(Scene.NOW.minusSeconds(5));
+        assertThat(next(scene).closedGate()).contains(Gate.UNKNOWN_MEMBER);
+    }
+
+    @Test
+    void higherEpochIsReportedAtOnceAlsoWhileAChangeIsPending() {
+        Scene scene = Scene.of(3).wanting("new").paused();
+        scene.member(2).looking().readySince(JUST_NOW).logging(EPOCH);
+
+        assertThat(next(scene).closedGate()).contains(Gate.MEMBER_EPOCH);
+    }
+
+    @Test
     void memberThatCannotSyncGetsALargerBufferAtOnceWithoutAQuorum() {
         Scene scene = Scene.of(3).wanting("new").ledByNobody();
         scene.member(1).readySince(JUST_NOW);
