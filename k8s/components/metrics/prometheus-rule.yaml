@@ -21,8 +21,8 @@ spec:
             summary: "{{ $labels.ensemble_namespace }}/{{ $labels.ensemble }} is stalled: a person must act"
             description: >-
               The condition Stalled of {{ $labels.ensemble_namespace }}/{{ $labels.ensemble }} is True.
-              {{ with query (printf "max by (gate) (ensembled_gate_stalled{ensemble_namespace=%q,ensemble=%q}) == 1" $labels.ensemble_namespace $labels.ensemble) }}Closed gate: {{ . | first | label "gate" }}.{{ else }}No gate is closed: its spec is invalid.{{ end }}
-              No healthy member is restarted until the cause is gone.
+              {{ with query (printf "max by (gate) (ensembled_gate_stalled{ensemble_namespace=%q,ensemble=%q}) == 1" $labels.ensemble_namespace $labels.ensemble) }}Closed gate: {{ . | first | label "gate" }}.{{ else }}No gate waits for a person.{{ end }}
+              {{ if query (printf "ensembled_ensemble_condition{type='ChangeRejected',ensemble_namespace=%q,ensemble=%q} == 1" $labels.ensemble_namespace $labels.ensemble) }}Its change is rejected; repairs continue. {{ end }}No healthy member is restarted until the cause is gone.
             runbook: docs/runbooks/EnsembleStalled.md
 
         # An ensemble that is being created never had a leader. The value is NaN while the daemon cannot read members that are ready.

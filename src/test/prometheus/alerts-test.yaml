@@ -31,7 +31,7 @@ tests:
                 until the cause is gone.
               runbook: docs/runbooks/EnsembleStalled.md
 
-  - name: an ensemble that is stalled by an invalid spec, without a gate
+  - name: an ensemble that is stalled without a gate
     interval: 30s
     input_series:
       - series: ensembled_ensemble_condition{type="Stalled",ensemble_namespace="streaming",ensemble="kafka",instance="a",pod="a"}
@@ -44,9 +44,38 @@ tests:
             exp_annotations:
               summary: "streaming/kafka is stalled: a person must act"
               description: >-
-                The condition Stalled of streaming/kafka is True. No gate is closed: its spec is invalid. No healthy member is
+                The condition Stalled of streaming/kafka is True. No gate waits for a person. No healthy member is
                 restarted until the cause is gone.
               runbook: docs/runbooks/EnsembleStalled.md
+
+  - name: a rejected change, and a member that is down meanwhile - both are reported
+    interval: 30s
+    input_series:
+      - series: ensembled_ensemble_condition{type="Stalled",ensemble_namespace="streaming",ensemble="kafka",instance="a",pod="a"}
+        values: 1x40
+      - series: ensembled_ensemble_condition{type="ChangeRejected",ensemble_namespace="streaming",ensemble="kafka",instance="a",pod="a"}
+        values: 1x40
+      - series: ensembled_members_down{ensemble_namespace="streaming",ensemble="kafka",instance="a",pod="a"}
+        values: 1x40
+    alert_rule_test:
+      - alertname: EnsembleStalled
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, ensemble_namespace: streaming, ensemble: kafka}
+            exp_annotations:
+              summary: "streaming/kafka is stalled: a person must act"
+              description: >-
+                The condition Stalled of streaming/kafka is True. No gate waits for a person. Its change is rejected; repairs
+                continue. No healthy member is restarted until the cause is gone.
+              runbook: docs/runbooks/EnsembleStalled.md
+      - alertname: EnsembleMemberUnhealthy
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, ensemble_namespace: streaming, ensemble: kafka}
+            exp_annotations:
+              summary: streaming/kafka has unhealthy members
+              description: "Unhealthy members of streaming/kafka: 1. Expected: each member serves, and its pod is ready."
+              runbook: docs/runbooks/EnsembleMemberUnhealthy.md
 
   - name: a stalled ensemble while the daemon restarts - one alert, without the label of a pod
     interval: 30s
@@ -63,7 +92,7 @@ tests:
             exp_annotations:
               summary: "streaming/kafka is stalled: a person must act"
               description: >-
-                The condition Stalled of streaming/kafka is True. No gate is closed: its spec is invalid. No healthy member is
+                The condition Stalled of streaming/kafka is True. No gate waits for a person. No healthy member is
                 restarted until the cause is gone.
               runbook: docs/runbooks/EnsembleStalled.md
 

@@ -110,13 +110,22 @@ public record Summary(State state, Optional<Gate> gate, String reason, String si
                 .map(source -> SafeText.of(source.state() + ": " + source.message()));
     }
 
-    /** Returns why the change of the spec is rejected; empty if it is not, or if the reason of this summary says so already. */
+    /** Returns why the change of the spec is rejected, while the ensemble does something else or waits for something else. */
     public Optional<String> rejection(ReportedEnsemble ensemble) {
         return ensemble.status()
                 .condition("ChangeRejected")
                 .filter(rejected -> state != State.PENDING)
                 .map(rejected -> SafeText.of(rejected.message()))
-                .filter(message -> !reason.contains(message));
+                .filter(message -> !message.equals(reason));
+    }
+
+    /** Returns the reason of the step or the gate alone, for views that show the {@linkplain #rejection rejection} beside it. */
+    public String withoutRejection(ReportedEnsemble ensemble) {
+        return rejection(ensemble)
+                .map(beside -> ensemble.status().rollout())
+                .filter(rollout -> rollout.reason() != null)
+                .map(rollout -> SafeText.of((rollout.step() == null ? "" : rollout.step() + ": ") + rollout.reason()))
+                .orElse(reason);
     }
 
     /** Whether a person must act, or decide, before it goes on. */

@@ -50,7 +50,7 @@ public final class StatusText {
     private void headline(Paint paint) {
         lines.add(paint.bold(ensemble.id().toString()) + ": "
                 + Colors.of(summary.state(), paint).apply(summary.title()));
-        add("", summary.reason());
+        add("", summary.withoutRejection(ensemble));
         EnsembleResource.instant(summary.since())
                 .ifPresent(since -> add("since", since + " (" + Age.of(Optional.of(since), now) + ")"));
     }

@@ -37,17 +37,17 @@ public record GateView(
         String arguments = ensemble.id().name() + " -n " + ensemble.id().namespace() + options;
         Optional<String> command = GateCommand.of(ensemble, arguments).map(text -> "ensembled " + text);
         return summary.gate()
-                .map(gate -> of(gate, summary, command.orElse("")))
+                .map(gate -> of(gate, summary, summary.withoutRejection(ensemble), command.orElse("")))
                 .or(() -> command.map(text -> new GateView(
                         "", false, Summary.sourceProblem(ensemble).orElse(""), "", "people", "", "", text, "")));
     }
 
-    private static GateView of(Gate gate, Summary summary, String command) {
+    private static GateView of(Gate gate, Summary summary, String reason, String command) {
         boolean byTime = gate == Gate.WINDOW || gate == Gate.SOAK || gate == Gate.SETTLE;
         return new GateView(
                 gate.toString(),
                 summary.state() == Summary.State.STALLED,
-                summary.reason(),
+                reason,
                 Optional.ofNullable(summary.since()).orElse(""),
                 byTime ? "the clock" : gate.waitsFor().name().toLowerCase(Locale.ROOT),
                 gate.opensWhen().orElse(""),
