@@ -216,6 +216,33 @@ class LocalCommandsTest {
     }
 
     @Test
+    void statusShowsARejectedChangeBesideTheGate() {
+        String both = "the PVC cannot grow. Meanwhile: member 1 is down";
+        store.writeStatus(
+                ID,
+                EnsembleStatus.empty(),
+                EnsembleStatus.empty()
+                        .with(
+                                1L,
+                                List.of(
+                                        new Condition("Ready", "False", "RefusedByApi", both, SINCE, 1L),
+                                        new Condition("Stalled", "True", "RefusedByApi", both, SINCE, 1L),
+                                        new Condition(
+                                                "ChangeRejected",
+                                                "True",
+                                                "RefusedByApi",
+                                                "the PVC cannot grow",
+                                                SINCE,
+                                                1L)),
+                                new RolloutStatus(null, "member-down", "member 1 is down", SINCE, 0),
+                                null));
+
+        assertThat(run("status", "kafka").out())
+                .startsWith("streaming/kafka: Stalled: member-down\n              member 1 is down\n")
+                .contains("  rejected    the PVC cannot grow\n");
+    }
+
+    @Test
     void statusForScriptsHasTheGateAndTheCommandThatOpensIt() throws IOException {
         report("False", "False", Gate.APPROVAL, "the restart of member 2 (leader) waits for approval");
 

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.ensembled.Retained;
 import dev.ensembled.reconciler.cycle.Platform;
 import dev.ensembled.reconciler.cycle.ReconcileCycle;
 import dev.ensembled.reconciler.cycle.RetryLaterException;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Observed;
+import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.ZooKeeperEnsemble;
 import dev.ensembled.zookeeper.ZooKeeperSanityTest;
@@ -110,6 +112,23 @@ class ClusterRulesIT extends StoreFixture {
 
         assertThat(seen.target().orElseThrow().id()).isEqualTo(name);
         assertThat(seen.members().get(0).instance().orElseThrow().revision()).isEqualTo(name);
+    }
+
+    @Test
+    void nothingIsLeftInMemoryOfARemovedEnsemble() {
+        id = new EnsembleId(cluster.namespace, "forgotten");
+        store.accept(resource(SINGLE), SYNCED);
+        await(EnsembleStatus::wasBootstrapped);
+        assertThat(Retained.mentions(cycle, id)).isNotEmpty();
+
+        at().delete();
+        TestNamespace.await(
+                "the end of the resource", () -> live() == null && cycle.run(id).isEmpty());
+
+        // These are kept by object, not by ensemble, and expire with time
+        assertThat(Retained.mentions(cycle, id))
+                .allMatch(field ->
+                        field.matches("(RememberedSecrets|DriftConflict|EventPublisher|Counted|EnsembleEvent)\\..*"));
     }
 
     @Test

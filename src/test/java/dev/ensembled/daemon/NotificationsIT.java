@@ -1,0 +1,84 @@
+package dev.ensembled.daemon;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the packaged daemon tells a receiver about real servers. Takes long, since a member must be down for 30 seconds. */
+@Tag("long")
+class NotificationsIT {
+    private static final String FILE = "ensembles/production/zookeeper.yaml";
+    private static final String LABELS = "{ensemble=\"production\",ensemble_namespace=\"zookeeper\"";
+
+    @TempDir
+    Path dir;
+
+    private NotifiedServer notified;
+    private LocalDaemon daemon;
+
+    @AfterEach
+    void end() throws Exception {
+        if (daemon != null) {
+            daemon.killEverything();
+        }
+        notified.close();
+    }
+
+    @Test
+    void rejectedChangeAndMemberThatIsDownAreBothReportedAndClearedByTheNextDaemon() throws Exception {
+        notified = new NotifiedServer();
+        String receivers = "-Densembled.notifications=" + notified.receivers(dir);
+        daemon = LocalDaemon.start(dir, receivers);
+        daemon.awaitWell("zookeeper/production", "zookeeper/dev");
+        long follower = daemon.members("production").values().stream()
+                .filter(member -> member.role().equals("follower"))
+                .findFirst()
+                .orElseThrow()
+                .pid();
+
+        // When a downgrade is rejected, and a follower hangs meanwhile
+        daemon.push(FILE, text -> text.replace("version: 3.9.5", "version: 3.8.6"));
+        LocalDaemon.eventually("the rejection is notified", () -> trouble().contains("change.rejected"));
+        signal("STOP", follower);
+        LocalDaemon.eventually("the member is notified", () -> trouble().contains("ensemble.degraded"));
+
+        // Then each is reported once, and both are shown
+        assertThat(trouble()).containsExactly("change.rejected", "ensemble.degraded");
+        assertThat(daemon.metrics())
+                .contains(
+                        "ensembled_ensemble_condition" + LABELS + ",type=\"ChangeRejected\"} 1.0",
+                        "ensembled_members_down" + LABELS + "} 1.0");
+        assertThat(daemon.page("/ensembles/zookeeper/production"))
+                .contains("Change rejected", "Closed gate: <code>unknown-member</code>");
+
+        // When both end while no daemon runs, then the next one sends the all-clears
+        daemon.kill();
+        signal("CONT", follower);
+        daemon.push(FILE, text -> text.replace("version: 3.8.6", "version: 3.9.5"));
+        daemon = LocalDaemon.start(dir, receivers);
+        LocalDaemon.eventually(
+                "the all-clears", () -> trouble().containsAll(List.of("change.unblocked", "ensemble.healthy")));
+        assertThat(trouble())
+                .containsOnlyOnce("change.unblocked", "ensemble.healthy")
+                .doesNotContain("rollout.stalled");
+    }
+
+    private List<String> trouble() {
+        return notified.received().stream()
+                .map(notification -> notification.path("type").asText())
+                .filter(type -> !List.of("rollout.began", "rollout.done").contains(type))
+                .toList();
+    }
+
+    private static void signal(String name, long pid) throws Exception {
+        assertThat(new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid)
+                        .start()
+                        .waitFor())
+                .isZero();
+    }
+}
