@@ -32,8 +32,8 @@ public record ClosedGate(Gate gate, boolean stalled, String reason, Instant sinc
     static boolean stallsBesideARejection(EnsembleStatus status) {
         return status.isTrue("Stalled")
                 && !status.condition("Stalled")
-                        .map(Condition::message)
-                        .equals(status.condition("ChangeRejected").map(Condition::message));
+                        .map(Condition::reason)
+                        .equals(status.condition("ChangeRejected").map(Condition::reason));
     }
 
     /** Whether this is the same state, whatever the words of its reason are now. */
