@@ -20,12 +20,13 @@ final class PeerNames {
                 .flatMap(failure -> Closed.because(failure + ", so a restarted server could not find its peers"));
     }
 
-    /** Returns the gate for a member that is not back, with DNS as the cause if its server runs and a name does not resolve. */
+    /** Returns the gate for a member that is not back, with DNS as the cause if its server runs, its log reveals no other cause, and a name does not resolve. */
     static Closed explain(Situation situation, Member member, Closed otherwise) {
         boolean looksForPeers = !member.serves()
                 && !member.isUnknown()
                 && member.instance()
-                        .filter(instance -> instance.phase() == Phase.RUNNING && !instance.ranOutOfMemory())
+                        .filter(instance -> instance.phase() == Phase.RUNNING)
+                        .filter(instance -> instance.diagnosis().isEmpty() && !instance.ranOutOfMemory())
                         .isPresent();
         return failure(situation)
                 .filter(failure -> looksForPeers)

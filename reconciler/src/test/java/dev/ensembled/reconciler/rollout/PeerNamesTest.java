@@ -49,4 +49,15 @@ class PeerNamesTest {
         assertThat(decide(withoutDns().member(2).crashed().scene()).closedGate())
                 .contains(Gate.MEMBER_CRASHING);
     }
+
+    @Test
+    void memberWhoseLogRevealsACauseKeepsIt() {
+        assertThat(decide(withoutDns()
+                                .member(2)
+                                .looking()
+                                .logging(CausesTest.EPOCH)
+                                .scene())
+                        .closedGate())
+                .contains(Gate.MEMBER_EPOCH);
+    }
 }
