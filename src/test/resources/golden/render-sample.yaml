@@ -171,7 +171,14 @@ data:
                 newest=$file
             fi
         done
-        [ -s "$newest" ] && cmp -s -n "$(stat -c %s "$newest")" "$newest" /dev/zero && printf '%s\n' "${newest##*/}"
+        # The header first, so that a usual start does not read the whole file.
+        [ -s "$newest" ] && head -c 16 "$newest" | only_zeros && only_zeros <"$newest" && printf '%s\n' "${newest##*/}"
+    }
+
+    # Not every image has cmp.
+    only_zeros() {
+        local others
+        others=$(tr -d '\0' | wc -c) && ((others == 0))
     }
 
     # Such a file holds no transaction, and no other server has writes that a start without it could overrule.
@@ -589,7 +596,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: f8a92a9f3a
+    ensembled.dev/applied: bb7d6752f1
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -597,7 +604,7 @@ metadata:
     app.kubernetes.io/instance: dev
     app.kubernetes.io/managed-by: ensembled
     app.kubernetes.io/name: zookeeper
-  name: dev-config-45f70f2ce8
+  name: dev-config-3658dbd77c
   namespace: zookeeper
 ---
 apiVersion: v1
@@ -692,7 +699,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 941f852889
+    ensembled.dev/applied: e612e78ecd
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -719,7 +726,7 @@ spec:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "conf,logs,tmp"
-        ensembled.dev/aspect-config: 45f70f2ce8
+        ensembled.dev/aspect-config: 3658dbd77c
         ensembled.dev/aspect-credentials: b0efbbc430
         ensembled.dev/aspect-image: "4e34561843"
         ensembled.dev/aspect-jvm: a6eca8cdf4
@@ -845,7 +852,7 @@ spec:
       - emptyDir: {}
         name: tmp
       - configMap:
-          name: dev-config-45f70f2ce8
+          name: dev-config-3658dbd77c
         name: ensembled-config
       - downwardAPI:
           items:
@@ -1049,7 +1056,14 @@ data:
                 newest=$file
             fi
         done
-        [ -s "$newest" ] && cmp -s -n "$(stat -c %s "$newest")" "$newest" /dev/zero && printf '%s\n' "${newest##*/}"
+        # The header first, so that a usual start does not read the whole file.
+        [ -s "$newest" ] && head -c 16 "$newest" | only_zeros && only_zeros <"$newest" && printf '%s\n' "${newest##*/}"
+    }
+
+    # Not every image has cmp.
+    only_zeros() {
+        local others
+        others=$(tr -d '\0' | wc -c) && ((others == 0))
     }
 
     # Such a file holds no transaction, and no other server has writes that a start without it could overrule.
@@ -1468,7 +1482,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 58695e2e98
+    ensembled.dev/applied: 418f4475f4
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -1476,7 +1490,7 @@ metadata:
     app.kubernetes.io/instance: production
     app.kubernetes.io/managed-by: ensembled
     app.kubernetes.io/name: zookeeper
-  name: production-config-0d3af90e53
+  name: production-config-1b7882d85f
   namespace: zookeeper
 ---
 apiVersion: v1
@@ -1571,7 +1585,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 2fb8e20dd9
+    ensembled.dev/applied: c5ec497d8f
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -1598,7 +1612,7 @@ spec:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "conf,logs,tmp"
-        ensembled.dev/aspect-config: 0d3af90e53
+        ensembled.dev/aspect-config: 1b7882d85f
         ensembled.dev/aspect-credentials: b0efbbc430
         ensembled.dev/aspect-image: "4e34561843"
         ensembled.dev/aspect-jvm: a6eca8cdf4
@@ -1724,7 +1738,7 @@ spec:
       - emptyDir: {}
         name: tmp
       - configMap:
-          name: production-config-0d3af90e53
+          name: production-config-1b7882d85f
         name: ensembled-config
       - downwardAPI:
           items:

@@ -163,7 +163,14 @@ data:
                 newest=$file
             fi
         done
-        [ -s "$newest" ] && cmp -s -n "$(stat -c %s "$newest")" "$newest" /dev/zero && printf '%s\n' "${newest##*/}"
+        # The header first, so that a usual start does not read the whole file.
+        [ -s "$newest" ] && head -c 16 "$newest" | only_zeros && only_zeros <"$newest" && printf '%s\n' "${newest##*/}"
+    }
+
+    # Not every image has cmp.
+    only_zeros() {
+        local others
+        others=$(tr -d '\0' | wc -c) && ((others == 0))
     }
 
     # Such a file holds no transaction, and no other server has writes that a start without it could overrule.
@@ -617,7 +624,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 14ef21005b
+    ensembled.dev/applied: a51fbbe7fb
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -625,7 +632,7 @@ metadata:
     app.kubernetes.io/managed-by: ensembled-adoption
     app.kubernetes.io/name: zookeeper
     ensembled.dev/ensemble: kafka
-  name: kafka-config-04a522176f
+  name: kafka-config-36a40a5671
   namespace: streaming
 ---
 apiVersion: v1
@@ -775,7 +782,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 142fd69f00
+    ensembled.dev/applied: 13ef601453
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -802,7 +809,7 @@ spec:
         argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "conf,logs,tmp"
         ensembled.dev/aspect-client-tls: ed48946de7
-        ensembled.dev/aspect-config: d011747920
+        ensembled.dev/aspect-config: a2c7446e6c
         ensembled.dev/aspect-credentials: b0efbbc430
         ensembled.dev/aspect-image: 4e34561843
         ensembled.dev/aspect-jvm: 6edf997230
@@ -942,7 +949,7 @@ spec:
       - emptyDir: {}
         name: tmp
       - configMap:
-          name: kafka-config-04a522176f
+          name: kafka-config-36a40a5671
         name: ensembled-config
       - downwardAPI:
           items:

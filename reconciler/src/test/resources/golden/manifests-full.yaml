@@ -159,7 +159,14 @@ data:
                 newest=$file
             fi
         done
-        [ -s "$newest" ] && cmp -s -n "$(stat -c %s "$newest")" "$newest" /dev/zero && printf '%s\n' "${newest##*/}"
+        # The header first, so that a usual start does not read the whole file.
+        [ -s "$newest" ] && head -c 16 "$newest" | only_zeros && only_zeros <"$newest" && printf '%s\n' "${newest##*/}"
+    }
+
+    # Not every image has cmp.
+    only_zeros() {
+        local others
+        others=$(tr -d '\0' | wc -c) && ((others == 0))
     }
 
     # Such a file holds no transaction, and no other server has writes that a start without it could overrule.
@@ -578,7 +585,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 6e44dfedbc
+    ensembled.dev/applied: 6697f8341e
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -586,7 +593,7 @@ metadata:
     app.kubernetes.io/instance: kafka
     app.kubernetes.io/managed-by: ensembled
     app.kubernetes.io/name: zookeeper
-  name: kafka-config-a8c83cb63c
+  name: kafka-config-eb30e2f52d
   namespace: streaming
 ---
 apiVersion: v1
@@ -681,7 +688,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 6b5fa577e0
+    ensembled.dev/applied: 7f4f55ba79
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -708,7 +715,7 @@ spec:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "conf,logs,tmp"
-        ensembled.dev/aspect-config: a8c83cb63c
+        ensembled.dev/aspect-config: eb30e2f52d
         ensembled.dev/aspect-credentials: b0efbbc430
         ensembled.dev/aspect-image: 96bbbf8281
         ensembled.dev/aspect-jvm: 7f99616fda
@@ -858,7 +865,7 @@ spec:
       - emptyDir: {}
         name: tmp
       - configMap:
-          name: kafka-config-a8c83cb63c
+          name: kafka-config-eb30e2f52d
         name: ensembled-config
       - downwardAPI:
           items:

@@ -159,7 +159,14 @@ data:
                 newest=$file
             fi
         done
-        [ -s "$newest" ] && cmp -s -n "$(stat -c %s "$newest")" "$newest" /dev/zero && printf '%s\n' "${newest##*/}"
+        # The header first, so that a usual start does not read the whole file.
+        [ -s "$newest" ] && head -c 16 "$newest" | only_zeros && only_zeros <"$newest" && printf '%s\n' "${newest##*/}"
+    }
+
+    # Not every image has cmp.
+    only_zeros() {
+        local others
+        others=$(tr -d '\0' | wc -c) && ((others == 0))
     }
 
     # Such a file holds no transaction, and no other server has writes that a start without it could overrule.
@@ -577,7 +584,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 829f004541
+    ensembled.dev/applied: 6368d0919b
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -585,7 +592,7 @@ metadata:
     app.kubernetes.io/instance: kafka
     app.kubernetes.io/managed-by: ensembled
     app.kubernetes.io/name: zookeeper
-  name: kafka-config-45f70f2ce8
+  name: kafka-config-3658dbd77c
   namespace: streaming
 ---
 apiVersion: v1
@@ -680,7 +687,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 0383bead70
+    ensembled.dev/applied: c9c5ae847b
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -707,7 +714,7 @@ spec:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "conf,logs,tmp"
-        ensembled.dev/aspect-config: 45f70f2ce8
+        ensembled.dev/aspect-config: 3658dbd77c
         ensembled.dev/aspect-credentials: b0efbbc430
         ensembled.dev/aspect-image: 4e34561843
         ensembled.dev/aspect-jvm: 6edf997230
@@ -833,7 +840,7 @@ spec:
       - emptyDir: {}
         name: tmp
       - configMap:
-          name: kafka-config-45f70f2ce8
+          name: kafka-config-3658dbd77c
         name: ensembled-config
       - downwardAPI:
           items:

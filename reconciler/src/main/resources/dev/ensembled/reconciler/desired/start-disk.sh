@@ -95,7 +95,14 @@ log_of_zeros() {
             newest=$file
         fi
     done
-    [ -s "$newest" ] && cmp -s -n "$(stat -c %s "$newest")" "$newest" /dev/zero && printf '%s\n' "${newest##*/}"
+    # The header first, so that a usual start does not read the whole file.
+    [ -s "$newest" ] && head -c 16 "$newest" | only_zeros && only_zeros <"$newest" && printf '%s\n' "${newest##*/}"
+}
+
+# Not every image has cmp.
+only_zeros() {
+    local others
+    others=$(tr -d '\0' | wc -c) && ((others == 0))
 }
 
 # Such a file holds no transaction, and no other server has writes that a start without it could overrule.
