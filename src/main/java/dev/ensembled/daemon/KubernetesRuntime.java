@@ -77,17 +77,16 @@ final class KubernetesRuntime implements PlatformRuntime {
     }
 
     private static Leadership elected(String lease, Settings settings, Clock clock) {
-        LeaseTimes times = LeaseTimes.DEFAULT;
         String identity = settings.lease()
                 .identity()
                 .map(String::strip)
                 .filter(name -> !name.isEmpty())
                 .orElseGet(() -> UUID.randomUUID().toString());
-        KubernetesClient client = KubernetesClients.within(times.request());
+        KubernetesClient client = KubernetesClients.unfenced();
         return new LeaseLeadership(
                 new KubernetesLease(client, Installation.namespace().orElse(client.getNamespace()), lease),
                 identity,
-                times,
+                LeaseTimes.DEFAULT,
                 clock);
     }
 

@@ -21,9 +21,14 @@ import java.util.function.LongSupplier;
  *
  * <p>The time for which a lease is unchanged is measured by the monotonic clock of this process, never by comparing the times
  * of two machines. The leader may act for a limited time after the begin of its last successful renewal, by the monotonic clock
- * and by the wall clock: the first stands still while a machine is suspended, the second may be set. Thread-safe.
+ * and by the wall clock: the first stands still while a machine is suspended, the second may be set.
+ *
+ * <p>While the store answers slowly, the leader writes a longer duration into the lease, and may act for that much longer. Replicas
+ * of every version wait for the duration that they read. Thread-safe.
  */
 public final class LeaseElection implements Fence {
+    /** With each answer, the slowest one counts for less by this part of it; it counts half after about 35 turns. */
+    private static final int FADING = 100;
 
     private final LeaseStore store;
     private final String identity;
@@ -31,16 +36,21 @@ public final class LeaseElection implements Fence {
     private final LongSupplier nanos;
     private final Clock clock;
     private Optional<Seen> seen = Optional.empty();
+    private Duration slowestAnswer = Duration.ZERO;
     private volatile Optional<Term> term = Optional.empty();
     private volatile Optional<String> leader = Optional.empty();
     private volatile boolean lost;
     private volatile boolean stopped;
 
-    /** A lease of another replica, and when it was first seen in this state. */
-    private record Seen(LeaseRecord record, long since) {}
+    /** A lease of another replica, and when it was first seen in this state; it is free if it stays so for {@code lasts}. */
+    private record Seen(LeaseRecord record, long since, Duration lasts) {}
 
-    /** The term in which this replica leads. */
-    private record Term(int transitions, long renewedNanos, Instant renewedAt) {}
+    /** The term in which this replica leads; it may act for {@code renewWithin} after the last renewal. */
+    private record Term(int transitions, long renewedNanos, Instant renewedAt, Duration renewWithin) {
+        Term atMost(Duration limit) {
+            return limit.compareTo(renewWithin) < 0 ? new Term(transitions, renewedNanos, renewedAt, limit) : this;
+        }
+    }
 
     /**
      * Creates an election in which this replica follows.
@@ -67,21 +77,27 @@ public final class LeaseElection implements Fence {
         if (lost || stopped) {
             return Optional.empty();
         }
+        long began = nanos.getAsLong();
         Optional<LeaseRecord> read = store.read();
+        answered(began);
         if (read.isEmpty()) {
             leader = Optional.empty();
             return read;
         }
         LeaseRecord record = read.get();
         leader = record.holder();
+        LeaseTimes next = times.withAnswersIn(slowestAnswer);
         if (term.isPresent()) {
             boolean ours = record.isHeldBy(identity)
                     && record.transitions() == term.get().transitions();
             lost = !ours;
-            return ours ? write(record.renewedAt(clock.instant())).or(() -> read) : read;
+            return ours
+                    ? write(record.renewedAt(clock.instant(), next.duration()), next)
+                            .or(() -> read)
+                    : read;
         }
         return isFree(record) && ready
-                ? write(record.acquiredBy(identity, times.duration(), clock.instant()))
+                ? write(record.acquiredBy(identity, next.duration(), clock.instant()), next)
                         .or(() -> read)
                 : read;
     }
@@ -94,22 +110,38 @@ public final class LeaseElection implements Fence {
         }
         long now = nanos.getAsLong();
         if (seen.filter(last -> last.record().sameTermAs(record)).isEmpty()) {
-            seen = Optional.of(new Seen(record, now));
+            Duration lasts = record.renewed().isPresent()
+                    ? record.duration()
+                    : longer(record.duration(), seen.map(Seen::lasts).orElse(Duration.ZERO));
+            seen = Optional.of(new Seen(record, now, longer(lasts, times.duration())));
         }
-        Duration wait = record.duration().compareTo(times.duration()) > 0 ? record.duration() : times.duration();
-        return now - seen.orElseThrow().since() >= wait.toNanos();
+        return now - seen.orElseThrow().since() >= seen.orElseThrow().lasts().toNanos();
     }
 
     /** The term counts from before the request: the lease may be written at any time until its answer. */
-    private Optional<LeaseRecord> write(LeaseRecord record) throws IOException {
+    private Optional<LeaseRecord> write(LeaseRecord record, LeaseTimes next) throws IOException {
+        // A shorter lease may be written although its answer is lost, so it binds before it is sent.
+        term = term.map(current -> current.atMost(next.renewWithin()));
         long began = nanos.getAsLong();
         Instant beganAt = clock.instant();
         Optional<LeaseRecord> written = store.replace(record);
+        answered(began);
         if (written.isPresent()) {
-            term = Optional.of(new Term(record.transitions(), began, beganAt));
+            term = Optional.of(new Term(record.transitions(), began, beganAt, next.renewWithin()));
             leader = record.holder();
         }
         return written;
+    }
+
+    private void answered(long began) {
+        Duration took = Duration.ofNanos(nanos.getAsLong() - began);
+        // It is longer only if this process stood still.
+        Duration bounded = took.compareTo(times.call()) < 0 ? took : times.call();
+        slowestAnswer = longer(bounded, slowestAnswer.minus(slowestAnswer.dividedBy(FADING)));
+    }
+
+    private static Duration longer(Duration one, Duration other) {
+        return one.compareTo(other) > 0 ? one : other;
     }
 
     @Override
@@ -124,11 +156,11 @@ public final class LeaseElection implements Fence {
         }
         Duration monotonic = Duration.ofNanos(nanos.getAsLong() - current.get().renewedNanos());
         Duration wall = Duration.between(current.get().renewedAt(), clock.instant());
-        Duration elapsed = monotonic.compareTo(wall) > 0 ? monotonic : wall;
-        return elapsed.compareTo(times.renewWithin()) < 0
+        Duration renewWithin = current.get().renewWithin();
+        return longer(monotonic, wall).compareTo(renewWithin) < 0
                 ? Optional.empty()
                 : Optional.of("the lease was not renewed within "
-                        + times.renewWithin().toSeconds() + " s; expected a renewal each "
+                        + renewWithin.toSeconds() + " s; expected a renewal each "
                         + times.retry().toSeconds() + " s: check the API server");
     }
 

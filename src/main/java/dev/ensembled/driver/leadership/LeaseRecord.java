@@ -46,8 +46,8 @@ public record LeaseRecord(
                 Optional.of(identity), lasting, Optional.of(now), Optional.of(now), transitions + 1, hints, version);
     }
 
-    LeaseRecord renewedAt(Instant now) {
-        return new LeaseRecord(holder, duration, acquired, Optional.of(now), transitions, hints, version);
+    LeaseRecord renewedAt(Instant now, Duration lasting) {
+        return new LeaseRecord(holder, lasting, acquired, Optional.of(now), transitions, hints, version);
     }
 
     LeaseRecord released(Instant now) {

@@ -17,11 +17,6 @@ public record LeaseTimes(Duration duration, Duration renewWithin, Duration call,
     public static final LeaseTimes DEFAULT = new LeaseTimes(
             Duration.ofSeconds(15), Duration.ofSeconds(4), Duration.ofSeconds(10), Duration.ofSeconds(1));
 
-    /** The longest time of a request for the lease itself, so that a second one can follow before the leader must stop. */
-    public Duration request() {
-        return renewWithin.dividedBy(2);
-    }
-
     public LeaseTimes {
         if (renewWithin.plus(call).compareTo(duration) >= 0) {
             throw new IllegalArgumentException("the lease of " + duration.toSeconds()
@@ -32,5 +27,16 @@ public record LeaseTimes(Duration duration, Duration renewWithin, Duration call,
             throw new IllegalArgumentException(
                     "retry is " + retry.toSeconds() + " s; expected at most half of renewWithin");
         }
+    }
+
+    /**
+     * Returns the times for a store whose answers take this long. From the begin of one renewal to the end of the next one there are
+     * three requests and a pause; a fourth request is the margin. The lease grows by as much as the time to renew it, in the whole
+     * seconds that a Lease can hold.
+     */
+    LeaseTimes withAnswersIn(Duration answer) {
+        Duration missing = answer.multipliedBy(4).plus(retry).minus(renewWithin);
+        long seconds = Math.max(0, missing.plusSeconds(1).minusNanos(1).toSeconds());
+        return new LeaseTimes(duration.plusSeconds(seconds), renewWithin.plusSeconds(seconds), call, retry);
     }
 }

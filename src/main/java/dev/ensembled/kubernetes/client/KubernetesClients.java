@@ -36,9 +36,9 @@ public final class KubernetesClients {
                 .addOrReplaceInterceptor(RequestCount.NAME, count));
     }
 
-    /** Creates a client for the cluster of the environment whose requests end within a time. */
-    public static KubernetesClient within(Duration request) {
-        return client(Config.autoConfigure(null), request, http -> {});
+    /** Creates a client for the cluster of the environment that has no fence. */
+    public static KubernetesClient unfenced() {
+        return of(Config.autoConfigure(null));
     }
 
     /**
@@ -114,7 +114,7 @@ public final class KubernetesClients {
                 .withConfig(bounded)
                 .withKubernetesSerialization(SharedStrings.serialization())
                 // Without this choice, the builder takes the JDK's client, which is on the class path for commands.
-                .withHttpClientFactory(new VertxHttpClientFactory())
+                .withHttpClientFactory(new VertxHttpClientFactory(WatchPings.VERTX))
                 .withHttpClientBuilderConsumer(http.andThen(
                         last -> last.addOrReplaceInterceptor(AnswerDeadline.NAME, new AnswerDeadline(request))))
                 .build();

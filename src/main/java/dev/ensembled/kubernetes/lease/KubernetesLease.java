@@ -95,7 +95,16 @@ public final class KubernetesLease implements LeaseStore {
     }
 
     private Lease patch(Lease change) {
-        return lease().patch(
+        // Given only a name, the client would read the lease before it patches it.
+        Lease named = new LeaseBuilder()
+                .withNewMetadata()
+                .withName(name)
+                .endMetadata()
+                .build();
+        return client.leases()
+                .inNamespace(namespace)
+                .resource(named)
+                .patch(
                         PatchContext.of(PatchType.JSON_MERGE),
                         client.getKubernetesSerialization().asJson(change));
     }

@@ -12,6 +12,8 @@ import java.time.ZoneOffset;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaseElectionTest {
     private static final LeaseTimes TIMES = LeaseTimes.DEFAULT;
@@ -279,6 +281,87 @@ class LeaseElectionTest {
         assertThat(second.election.leader()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {900, 1_600, 3_000, 7_500})
+    void leaderActsWithoutAPauseWhileTheStoreAnswersSlowly(int millis) throws IOException {
+        lease.beforeAnswer = () -> time(Duration.ofMillis(millis));
+        first.turn();
+
+        lease.beforeAnswer = () -> {
+            time(Duration.ofMillis(millis));
+            assertThat(first.mayAct()).isTrue();
+        };
+        for (int i = 0; i < 100; i++) {
+            time(TIMES.retry());
+            first.turn();
+        }
+    }
+
+    @Test
+    void leaseIsAsShortAsBeforeWhenTheStoreIsFastAgain() throws IOException {
+        slowTurnOfTheFirst();
+        assertThat(lease.content.duration()).isEqualTo(Duration.ofSeconds(32));
+
+        for (int i = 0; i < 120; i++) {
+            time(TIMES.retry());
+            first.turn();
+            assertThat(first.mayAct()).isTrue();
+        }
+
+        assertThat(lease.content.duration()).isEqualTo(TIMES.duration());
+    }
+
+    /** A replica of an earlier version knows nothing but the duration in the lease. */
+    @Test
+    void lastCallOfTheLeaderEndsWithinTheDurationThatItWrote() throws IOException {
+        slowTurnOfTheFirst();
+        Instant renewed = lease.content.renewed().orElseThrow();
+
+        first.sleeps(Duration.between(first.wall, renewed.plus(lease.content.duration()))
+                .minus(TIMES.call())
+                .minusSeconds(1));
+
+        assertThat(first.mayAct()).isFalse();
+    }
+
+    @Test
+    void shorterLeaseBindsTheLeaderAlthoughItsAnswerIsLost() throws IOException {
+        slowTurnOfTheFirst();
+        lease.losesAnswersOfWrites = true;
+        // Without any time between them, so that the term of the last answered write is not over
+        for (int i = 0; i < 300; i++) {
+            assertThatIOException().isThrownBy(first::turn);
+        }
+        assertThat(lease.content.duration()).isEqualTo(TIMES.duration());
+
+        time(TIMES.renewWithin());
+
+        assertThat(first.mayAct()).isFalse();
+    }
+
+    @Test
+    void longLeaseThatWasReplacedStillLastsAsLong() throws IOException {
+        slowTurnOfTheFirst();
+        second.turn();
+        Duration written = lease.content.duration();
+        lease.content =
+                new LeaseRecord(Optional.empty(), Duration.ZERO, Optional.empty(), Optional.empty(), 0, Map.of(), "9");
+        second.turn();
+
+        time(written.minusMillis(1));
+        second.turn();
+        assertThat(second.election.isLeading()).isFalse();
+        time(Duration.ofMillis(1));
+        second.turn();
+        assertThat(second.election.isLeading()).isTrue();
+    }
+
+    private void slowTurnOfTheFirst() throws IOException {
+        lease.beforeAnswer = () -> time(Duration.ofSeconds(5));
+        first.turn();
+        lease.beforeAnswer = () -> {};
+    }
+
     /** A lease that several replicas share, with the versions of an API server. */
     private static final class SharedLease implements LeaseStore {
         private interface Interference {
@@ -288,6 +371,8 @@ class LeaseElectionTest {
         private LeaseRecord content =
                 new LeaseRecord(Optional.empty(), Duration.ZERO, Optional.empty(), Optional.empty(), 0, Map.of(), "1");
         private boolean unavailable;
+        private boolean losesAnswersOfWrites;
+        private Runnable beforeAnswer = () -> {};
         private Interference beforeReplace;
 
         @Override
@@ -308,6 +393,9 @@ class LeaseElectionTest {
                 return Optional.empty();
             }
             content = with(record, record.hints());
+            if (losesAnswersOfWrites) {
+                throw new IOException("no answer");
+            }
             return Optional.of(content);
         }
 
@@ -328,6 +416,7 @@ class LeaseElectionTest {
         }
 
         private void check() throws IOException {
+            beforeAnswer.run();
             if (unavailable) {
                 throw new IOException("the API server is away");
             }

@@ -9,6 +9,8 @@ import dev.ensembled.driver.leadership.Hint;
 import dev.ensembled.driver.leadership.Leadership;
 import dev.ensembled.driver.leadership.LeaseLeadership;
 import dev.ensembled.driver.leadership.LeaseTimes;
+import dev.ensembled.e2e.harness.ApiLink;
+import dev.ensembled.e2e.harness.ApiProxy;
 import dev.ensembled.kubernetes.client.KubernetesClients;
 import dev.ensembled.kubernetes.client.RequestCount;
 import io.fabric8.kubernetes.api.model.ConfigMap;
@@ -30,9 +32,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Replicas that share a Lease in a real cluster, with the rights of the component high-availability and no others. */
@@ -58,8 +62,12 @@ class KubernetesLeaseIT {
         }
 
         Replica(String identity, LeaseTimes times) {
+            this(identity, times, client());
+        }
+
+        Replica(String identity, LeaseTimes times, KubernetesClient client) {
             leadership = new LeaseLeadership(
-                    new KubernetesLease(client(), namespace, LEASE), identity, times, Clock.systemUTC());
+                    new KubernetesLease(client, namespace, LEASE), identity, times, Clock.systemUTC());
             replicas.add(this);
             leadership.start(this);
         }
@@ -164,6 +172,40 @@ class KubernetesLeaseIT {
         // The last renewal was at most one pause before the end
         assertThat(Duration.ofNanos(System.nanoTime() - ended))
                 .isGreaterThan(TIMES.duration().minus(TIMES.retry().multipliedBy(3)));
+    }
+
+    @Tag("long")
+    @Test
+    void slowApiServerStopsNoLeaderAndTwoNeverAct() {
+        try (ApiProxy api = new ApiProxy(namespace);
+                ApiLink slow = new ApiLink(api);
+                ApiLink other = new ApiLink(api)) {
+            // Given an API server that answers each replica after 3 s, then one leads without a pause
+            slow.delayAnswers(Duration.ofSeconds(3));
+            other.delayAnswers(Duration.ofSeconds(3));
+            Replica first = new Replica("first", LeaseTimes.DEFAULT, KubernetesClients.of(slow.config()));
+            await("the first one leads").atMost(LONG).until(first::mayAct);
+            Replica second = new Replica("second", LeaseTimes.DEFAULT, KubernetesClients.of(other.config()));
+            await().during(Duration.ofSeconds(20)).atMost(LONG).until(() -> first.mayAct() && !second.mayAct());
+
+            // When the leader is cut off, and the other replica gets its answers at once
+            slow.cut();
+            other.delayAnswers(Duration.ZERO);
+            AtomicLong lastPermitted = new AtomicLong(System.nanoTime());
+            await("the second one leads").atMost(LONG.multipliedBy(2)).until(() -> {
+                long now = System.nanoTime();
+                if (first.mayAct()) {
+                    lastPermitted.set(now);
+                }
+                return second.mayAct();
+            });
+
+            // Then the last call that the leader could begin is over before the other one leads
+            assertThat(Duration.ofNanos(System.nanoTime() - lastPermitted.get()))
+                    .isGreaterThan(LeaseTimes.DEFAULT.call());
+            slow.repair();
+            await("the first one has lost").atMost(LONG).until(() -> first.lost);
+        }
     }
 
     @Test

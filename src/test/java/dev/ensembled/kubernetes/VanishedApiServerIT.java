@@ -1,0 +1,80 @@
+package dev.ensembled.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.ensembled.e2e.harness.ApiLink;
+import dev.ensembled.e2e.harness.ApiProxy;
+import dev.ensembled.kubernetes.client.ClusterCache;
+import dev.ensembled.kubernetes.client.KubernetesClients;
+import dev.ensembled.reconciler.desired.ObjectNames;
+import dev.ensembled.reconciler.spec.model.EnsembleId;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.time.Duration;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The watches of the cache, over connections that neither carry anything nor end. */
+@Tag("cluster")
+@Tag("long")
+class VanishedApiServerIT {
+    private static final String RIGHTS =
+            """
+            apiVersion: rbac.authorization.k8s.io/v1
+            kind: Role
+            metadata: {name: watch}
+            rules: [{apiGroups: ["*"], resources: ["*"], verbs: [list, watch]}]
+            ---
+            apiVersion: rbac.authorization.k8s.io/v1
+            kind: RoleBinding
+            metadata: {name: watch}
+            roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: watch}
+            subjects: [{kind: ServiceAccount, name: ensembled}]
+            """;
+
+    /** The client renews a watch by itself after 5 minutes at the earliest, which is later than any wait here ends. */
+    @Test
+    void watchesAreKeptWhileTheApiServerAnswersAndRenewedWhenItHasVanished() {
+        try (TestNamespace cluster = new TestNamespace();
+                ApiProxy api = new ApiProxy(cluster.namespace);
+                ApiLink link = new ApiLink(api);
+                KubernetesClient client = KubernetesClients.of(link.config());
+                ClusterCache cache = new ClusterCache(client, Set.of(cluster.namespace))) {
+            cluster.client.resourceList(RIGHTS).inNamespace(cluster.namespace).create();
+            cache.start();
+            TestNamespace.await("all to be watched", cache::healthy);
+            ObjectNames names = new ObjectNames(new EnsembleId(cluster.namespace, "kafka"));
+
+            // When nothing changes for the time of three pings, then the same watches deliver the next change
+            int connections = link.connections();
+            await().during(Duration.ofSeconds(35)).atMost(Duration.ofMinutes(1)).until(cache::healthy);
+            create(cluster, names, "first");
+            TestNamespace.await(
+                    "the change",
+                    () -> cache.read(names).find("ConfigMap", "first").isPresent());
+            assertThat(link.connections()).isEqualTo(connections);
+
+            link.vanish();
+            create(cluster, names, "second");
+
+            TestNamespace.await(
+                    "the change that the vanished API server never sent",
+                    () -> cache.read(names).find("ConfigMap", "second").isPresent());
+            TestNamespace.await("all to be watched again", cache::healthy);
+        }
+    }
+
+    private static void create(TestNamespace cluster, ObjectNames names, String name) {
+        cluster.client
+                .resource(new ConfigMapBuilder()
+                        .withNewMetadata()
+                        .withNamespace(cluster.namespace)
+                        .withName(name)
+                        .withLabels(names.selector())
+                        .endMetadata()
+                        .build())
+                .create();
+    }
+}
