@@ -103,9 +103,10 @@ public record RequeuePolicy(Duration rolling, Duration blocked, Duration settled
                         return Duration.ZERO;
                     }
 
+                    /** The next cycle passes over a rejected step, and may have a repair to make. */
                     @Override
                     public Duration visit(Outcome.Blocked refusal) {
-                        return blocked;
+                        return refusal.rejection().isPresent() ? Duration.ZERO : blocked;
                     }
 
                     /**

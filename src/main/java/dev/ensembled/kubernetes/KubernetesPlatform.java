@@ -19,6 +19,7 @@ import dev.ensembled.kubernetes.client.WatchDelay;
 import dev.ensembled.kubernetes.observe.Budgets;
 import dev.ensembled.kubernetes.observe.DriftConflict;
 import dev.ensembled.kubernetes.observe.LastComparisons;
+import dev.ensembled.kubernetes.observe.LastComparisons.Differences;
 import dev.ensembled.kubernetes.observe.Members;
 import dev.ensembled.kubernetes.observe.ObjectShapes;
 import dev.ensembled.kubernetes.observe.ObjectStates;
@@ -45,6 +46,8 @@ import dev.ensembled.reconciler.observed.ObjectState.State;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Observed.Replicas;
 import dev.ensembled.reconciler.observed.Revision;
+import dev.ensembled.reconciler.observed.Revisions;
+import dev.ensembled.reconciler.observed.Revisions.Unreleased;
 import dev.ensembled.reconciler.observed.Server;
 import dev.ensembled.reconciler.observed.Volume;
 import dev.ensembled.reconciler.rollout.ReplicaCount;
@@ -54,12 +57,12 @@ import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Clock;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
 /**
@@ -70,7 +73,8 @@ import org.jboss.logging.Logger;
  *       last write;
  *   <li>query every server that has an address for its state and for the committed configuration;
  *   <li>derive from that how many replicas there must be now;
- *   <li>compare the objects with the manifests for that number of replicas;
+ *   <li>compare the objects with the manifests for that number of replicas: with the released pod template, and, if the spec asks for another one,
+ *       with that too;
  *   <li>determine the revision that a new pod gets: only while the StatefulSet is as wanted and its controller has observed
  *       that.
  * </ol>
@@ -140,13 +144,17 @@ public final class KubernetesPlatform implements Platform, DryRun {
                 || hasRestoredVolumes(desired, status);
         int wanted = ReplicaCount.wanted(desired, seen, status, remains, volumes);
         int tolerated = ToleratedDisruptions.of(desired, seen, status);
-        List<ObjectState> states = states(desired, live, wanted, tolerated, status.wasBootstrapped());
-        Optional<Revision> target = target(states, live);
+        Differences states = states(desired, live, wanted, tolerated, status.wasBootstrapped());
+        Optional<Revision> target = target(states.objects(), live);
+        List<Member> unified = target.map(now -> revisions.unified(names.id().namespace(), seen, now))
+                .orElse(seen);
+        Optional<Unreleased> unreleased = states.unreleased().isEmpty()
+                ? Optional.empty()
+                : Optional.of(Unreleased.of(states.aspects(), unified, states.unreleased()));
         return new Observed(
-                states,
-                target,
-                target.map(now -> revisions.unified(names.id().namespace(), seen, now))
-                        .orElse(seen),
+                states.objects(),
+                new Revisions(target, unreleased, target.flatMap(now -> fallback(names, live, seen, now, status))),
+                unified,
                 Budgets.of(names, live),
                 live.statefulSet()
                         .map(set -> new Replicas(ObjectShapes.replicas(set), StatefulSetOperations.version(set)))
@@ -202,22 +210,49 @@ public final class KubernetesPlatform implements Platform, DryRun {
                 "read Secret/" + names.superSecret(), () -> secrets.superUser().passwords(names));
     }
 
-    private List<ObjectState> states(Desired desired, EnsembleObjects live, int wanted, int tolerated, boolean formed) {
+    private Differences states(Desired desired, EnsembleObjects live, int wanted, int tolerated, boolean formed) {
         Workload servers = Workload.of(live);
         return ApiFailure.calling("read a Secret of " + desired.id(), () -> {
             Shape shape = shapes.of(desired, servers, wanted).tolerating(tolerated);
-            List<ObjectState> states = new ArrayList<>(secrets.states(desired, servers, formed));
-            states.addAll(
-                    comparisons.of(desired, shape, live, manifests -> compared(desired, manifests, live, formed)));
-            return states;
+            List<ObjectState> ofSecrets = secrets.states(desired, servers, formed);
+            Differences others =
+                    comparisons.of(desired, shape, live, manifests -> compared(desired, manifests, live, formed));
+            return new Differences(
+                    Stream.concat(ofSecrets.stream(), others.objects().stream()).toList(),
+                    others.unreleased().isEmpty()
+                            ? List.of()
+                            : Stream.concat(ofSecrets.stream(), others.unreleased().stream())
+                                    .toList(),
+                    others.aspects());
         });
     }
 
-    private List<ObjectState> compared(Desired desired, Manifests manifests, EnsembleObjects live, boolean formed) {
+    private Differences compared(Desired desired, Manifests manifests, EnsembleObjects live, boolean formed) {
         boolean lagging = live.statefulSet()
                 .filter(set -> ObjectShapes.lags(desired, set, live))
                 .isPresent();
-        return new ObjectStates(ObjectNames.of(desired), live, formed, lagging, conflict).of(manifests);
+        ObjectNames names = ObjectNames.of(desired);
+        List<ObjectState> wanted = new ObjectStates(names, live, formed, lagging, conflict).of(manifests);
+        return shapes.holding(names, manifests, live)
+                .map(held -> new ObjectStates(names, live, formed, false, true, conflict).of(held))
+                .map(released -> new Differences(released, wanted, manifests.aspects()))
+                .orElseGet(() -> new Differences(wanted, List.of(), Map.of()));
+    }
+
+    /** The tested revision is known by a pod that runs it, which also keeps Kubernetes from deleting its ControllerRevision. */
+    private static Optional<Revision> fallback(
+            ObjectNames names, EnsembleObjects live, List<Member> members, Revision target, EnsembleStatus status) {
+        return members.stream()
+                .flatMap(member -> member.instance().stream())
+                .filter(instance -> instance.revision().equals(status.memory().sanityTestedRevision()))
+                .filter(instance ->
+                        !instance.aspects().isEmpty() && !instance.aspects().equals(target.aspects()))
+                .filter(instance -> live.pods().stream()
+                        .anyMatch(pod -> pod.getMetadata().getName().equals(instance.name())
+                                && ObjectShapes.keepsLogOf(
+                                        names, live.statefulSet().orElseThrow(), pod)))
+                .findFirst()
+                .map(instance -> new Revision(instance.revision(), instance.aspects()));
     }
 
     private EnsembleObjects read(ObjectNames names, ReadMode mode) {

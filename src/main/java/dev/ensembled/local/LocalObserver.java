@@ -19,6 +19,8 @@ import dev.ensembled.reconciler.observed.ObjectState.State;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Observed.Replicas;
 import dev.ensembled.reconciler.observed.Revision;
+import dev.ensembled.reconciler.observed.Revisions;
+import dev.ensembled.reconciler.observed.Revisions.Unreleased;
 import dev.ensembled.reconciler.observed.Server;
 import dev.ensembled.reconciler.observed.Volume;
 import dev.ensembled.reconciler.rollout.ReplicaCount;
@@ -39,6 +41,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Observes the processes of one ensemble and queries their servers; it changes nothing. Thread-safe. */
 final class LocalObserver {
@@ -59,7 +62,7 @@ final class LocalObserver {
      * Observes the ensemble once.
      *
      * @param applied what was applied last
-     * @param wanted returns the configuration for servers that start now, from what is observed of the members
+     *  @param wanted returns the configuration for servers that start now, from what is observed of the members
      * @param withData the ids of the servers that may have data
      */
     Observed observe(
@@ -83,14 +86,22 @@ final class LocalObserver {
         int replicas = ReplicaCount.wanted(desired, members, status, !withData.isEmpty(), volumes);
         ServerConfiguration next = wanted.apply(members);
         Set<CertificateUse> inUse = AppliedConfiguration.certificates(applied);
-        List<ObjectState> objects = new ArrayList<>(certificates.states(desired, inUse));
-        ObjectState configuration = configuration(desired.id(), applied, next, replicas);
-        objects.add(configuration);
+        ServerConfiguration released = applied.map(AppliedConfiguration::target).orElse(next);
+        List<ObjectState> stores = certificates.states(desired, inUse);
+        ObjectState configuration = configuration(desired.id(), applied, released, replicas);
+        Optional<Unreleased> unreleased = next.differences(released).isEmpty()
+                ? Optional.empty()
+                : Optional.of(Unreleased.of(
+                        next.aspects(), members, plus(stores, configuration(desired.id(), applied, next, replicas))));
+        // There is no fallback: a process that ends starts again from what was applied last, so a withdrawal would also
+        // roll back the server
+        // that shows the failure, and the revision would be tried without end.
         return new Observed(
-                objects,
-                configuration.state() == State.CURRENT
-                        ? Optional.of(new Revision(next.revision(), next.aspects()))
-                        : Optional.empty(),
+                plus(stores, configuration),
+                new Revisions(
+                        Optional.of(revision(released)).filter(target -> configuration.state() == State.CURRENT),
+                        unreleased,
+                        Optional.empty()),
                 members,
                 List.of(budget(desired, slots.keySet(), members)),
                 new Replicas(slots.size(), ""),
@@ -99,6 +110,14 @@ final class LocalObserver {
                 certificates.inUse(desired, inUse),
                 "",
                 status);
+    }
+
+    private static List<ObjectState> plus(List<ObjectState> stores, ObjectState configuration) {
+        return Stream.concat(stores.stream(), Stream.of(configuration)).toList();
+    }
+
+    private static Revision revision(ServerConfiguration configuration) {
+        return new Revision(configuration.revision(), configuration.aspects());
     }
 
     /** A directory has no size limit, so its size is reported as the size in the spec. */

@@ -21,7 +21,6 @@ import dev.ensembled.reconciler.forecast.DryRun;
 import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Revision;
-import dev.ensembled.reconciler.rollout.Gate;
 import dev.ensembled.reconciler.rollout.Step;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
@@ -163,10 +162,7 @@ public final class LocalPlatform implements Platform, DryRun, AutoCloseable {
 
     @Override
     public Outcome act(Desired desired, Step.OfPlatform step) {
-        Optional<String> refusal = refusal(desired.spec());
-        if (refusal.isPresent()) {
-            return new Outcome.Blocked(Gate.VERSION, refusal.get());
-        }
+
         try {
             return steps.take(desired, step, () -> observeNow(desired, EnsembleStatus.empty()));
         } catch (IOException e) {

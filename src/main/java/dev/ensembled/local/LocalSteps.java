@@ -61,8 +61,12 @@ final class LocalSteps {
         return step.accept(new Step.PlatformVisitor<Outcome, IOException>() {
             @Override
             public Outcome visit(Step.Apply step) throws IOException {
-                Outcome secrets = wanted.ensureSecrets(desired, applied.of(id));
-                return secrets.isApplied() ? apply(desired, step.replicas(), observer) : secrets;
+                return apply(desired, step, observer);
+            }
+
+            @Override
+            public Outcome visit(Step.Withdraw step) {
+                return unsupported(step);
             }
 
             @Override
@@ -121,18 +125,38 @@ final class LocalSteps {
         return new Outcome.Blocked(Gate.PLATFORM, "the local platform does not support this step: " + step.describe());
     }
 
-    /** Starts a server for each replica that has none yet; ends no server. */
-    private Outcome apply(Desired desired, int servers, Observer observer) throws IOException {
+    private Outcome apply(Desired desired, Step.Apply step, Observer observer) throws IOException {
         EnsembleId id = desired.id();
+        Optional<AppliedConfiguration> last = applied.of(id);
+        if (last.isPresent() && !step.releases()) {
+            boolean hasSecrets = step.objects().stream().anyMatch(object -> !object.isWorkload());
+            Outcome kept = keep(id, last.get().target(), step.replicas());
+            return hasSecrets ? wanted.ensureSecrets(desired, last) : kept;
+        }
+        Optional<String> refusal = LocalSupport.refusal(desired.spec());
+        Outcome allowed = refusal.isPresent()
+                ? new Outcome.Blocked(Gate.VERSION, refusal.get())
+                : wanted.ensureSecrets(desired, last);
+        if (!allowed.isApplied()) {
+            return allowed;
+        }
+        SuperPassword password = superUser(id).make(desired.spec().credentials().rotation());
+        return keep(
+                id,
+                wanted.now(
+                        desired, Optional.of(password), last, observer.observe().members()),
+                step.replicas());
+    }
+
+    /** Makes servers start from a configuration, and starts one for each replica that has none yet; ends no server. */
+    private Outcome keep(EnsembleId id, ServerConfiguration target, int servers) throws IOException {
         Optional<AppliedConfiguration> last = applied.of(id);
         int before = last.map(AppliedConfiguration::replicas).orElse(0);
         int replicas = Math.max(before, servers);
         // Until a server has been started, no peer and no client knows the ports, so they can still change.
         boolean settled = before > 0 || !directories.withData(id).isEmpty();
         SortedMap<Integer, Ports> given = ports.assign(id, upTo(replicas), settled);
-        SuperPassword password = superUser(id).make(desired.spec().credentials().rotation());
-        ServerConfiguration target = wanted.now(
-                desired, Optional.of(password), last, observer.observe().members());
+
         applied.put(id, new AppliedConfiguration(target, replicas, false));
         supervisor.keep(id, target, given.headMap(replicas + 1));
         LogEntry.of("configuration applied")

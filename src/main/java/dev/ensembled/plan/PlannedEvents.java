@@ -18,10 +18,8 @@ import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import dev.ensembled.reconciler.state.PerEnsemble;
 import java.time.Clock;
 import java.time.Instant;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -34,11 +32,6 @@ import org.jboss.logging.Logger;
  */
 public final class PlannedEvents implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(PlannedEvents.class);
-    private static final Set<ObjectState.State> TO_BE_APPLIED = EnumSet.of(
-            ObjectState.State.MISSING,
-            ObjectState.State.OUTDATED,
-            ObjectState.State.DRIFTED,
-            ObjectState.State.SURPLUS);
 
     private final EnsembleStore store;
     private final Clock clock;
@@ -92,8 +85,7 @@ public final class PlannedEvents implements AutoCloseable {
      * will get.
      */
     private static boolean isApplied(Observed observed) {
-        return observed.target().isPresent()
-                && observed.objects().stream().noneMatch(object -> TO_BE_APPLIED.contains(object.state()));
+        return observed.target().isPresent() && observed.objects().stream().noneMatch(ObjectState::isPending);
     }
 
     private void publish(EnsembleId id, Accepting change, Observed observed, Instant now) {
@@ -103,7 +95,7 @@ public final class PlannedEvents implements AutoCloseable {
                     .filter(change.commit()::equals)
                     .isPresent());
             if (accepted.isPresent()) {
-                Revision wanted = observed.target().orElseThrow();
+                Revision wanted = observed.revisions().wanted().orElseThrow();
                 Forecast forecast = Forecast.of(accepted.get(), observed, wanted, now);
                 Optional<Continuation> continuation = Continuation.of(forecast, accepted.get(), observed, wanted, now);
                 String line = PlannedLine.of(change.commit(), change.changes(), forecast, continuation);

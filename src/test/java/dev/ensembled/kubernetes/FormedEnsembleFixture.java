@@ -73,7 +73,8 @@ abstract class FormedEnsembleFixture extends KubernetesFixture {
                 .filter(object -> object.kind().equals("PersistentVolumeClaim"))
                 .toList();
         if (!claims.isEmpty()) {
-            assertThat(platform.act(desired, new Step.Apply(claims, 3, 1))).isInstanceOf(Outcome.Applied.class);
+            assertThat(platform.act(desired, new Step.Apply(claims, 3, 1, true)))
+                    .isInstanceOf(Outcome.Applied.class);
         }
     }
 

@@ -201,7 +201,7 @@ class KubernetesDataIT extends KubernetesFixture {
         Observed seen = platform.observe(desired, FORMED, ReadMode.FRESH);
         assertThat(platform.act(
                         desired,
-                        new Step.Apply(seen.objects(), desired.members().size(), 1)))
+                        new Step.Apply(seen.objects(), desired.members().size(), 1, true)))
                 .isInstanceOf(Outcome.Applied.class);
     }
 

@@ -371,7 +371,8 @@ class KubernetesObjectsIT extends FormedEnsembleFixture {
                                 .filter(object -> object.state() == State.SURPLUS)
                                 .toList(),
                         3,
-                        1));
+                        1,
+                        true));
 
         assertThat(states(probe())).containsExactly(State.CURRENT);
         assertThat(cluster.client

@@ -93,7 +93,7 @@ final class TestNamespace implements AutoCloseable {
     /** The step that brings every object to its desired state. */
     static Step.Apply apply(Desired desired, Observed seen) {
         return new Step.Apply(
-                seen.objects(), Situation.of(desired, seen, Instant.now()).replicas(), 1);
+                seen.objects(), Situation.of(desired, seen, Instant.now()).replicas(), 1, true);
     }
 
     /** What the servers report. */

@@ -110,7 +110,7 @@ public final class LocalEnsemble implements AutoCloseable {
     public Outcome apply(Desired desired) {
         Observed seen = observe(desired);
         int places = Situation.of(desired, seen, Instant.now()).replicas();
-        return platform.act(desired, new Step.Apply(seen.objects(), places, 1));
+        return platform.act(desired, new Step.Apply(seen.objects(), places, 1, true));
     }
 
     public Observed observe(Desired desired) {

@@ -92,6 +92,7 @@ class ReconcilerArchitectureTest {
                 .onlyDependOnClassesThat(JavaClass.Predicates.resideInAnyPackage(
                                 RECONCILER + "..",
                                 "java..",
+                                "javax.crypto..",
                                 "com.fasterxml.jackson..",
                                 "org.yaml.snakeyaml..",
                                 // A computation on the calendar only.

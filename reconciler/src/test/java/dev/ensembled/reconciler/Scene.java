@@ -10,7 +10,10 @@ import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.observed.ObjectState;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Observed.Replicas;
+import dev.ensembled.reconciler.observed.Rejections;
 import dev.ensembled.reconciler.observed.Revision;
+import dev.ensembled.reconciler.observed.Revisions;
+import dev.ensembled.reconciler.observed.Revisions.Unreleased;
 import dev.ensembled.reconciler.observed.Server;
 import dev.ensembled.reconciler.observed.Server.Role;
 import dev.ensembled.reconciler.observed.Volume;
@@ -59,6 +62,9 @@ public final class Scene {
     private final List<CertificateInUse> certificates = new ArrayList<>();
     private final List<MemberStatus> remembered = new ArrayList<>();
     private Optional<Revision> target = Optional.of(revision(OLD));
+    private Optional<Revision> unreleased = Optional.empty();
+    private Optional<Revision> fallback = Optional.empty();
+    private Rejections rejections = Rejections.NONE;
     private final SpecSketch spec;
     private EnsembleStatus status = EnsembleStatus.empty();
     private String refusedUsers = "";
@@ -108,6 +114,33 @@ public final class Scene {
     /** A restarted member gets other credentials of the super user, and no other change; its revision is {@code rekeyed}. */
     public Scene wantingOtherCredentials() {
         return wanting(REKEYED);
+    }
+
+    /** The spec asks for this revision, and the pod template is another one. */
+    public Scene pushed(String revision) {
+        unreleased = Optional.of(revision(revision));
+        return this;
+    }
+
+    /** The ensemble has passed the sanity test on the revision {@code old}, to which another pod template can return. */
+    public Scene testedOnOld() {
+        fallback = Optional.of(revision(OLD));
+        return object("StatefulSet", ObjectState.State.CURRENT)
+                .memory(status.memory().sanityTestedAt(OLD));
+    }
+
+    public Scene rejections(Rejections known) {
+        rejections = known;
+        return this;
+    }
+
+    private Revisions revisions(List<Member> seen) {
+        List<ObjectState> release =
+                List.of(new ObjectState("StatefulSet", "kafka", ObjectState.State.OUTDATED, List.of(), ""));
+        return new Revisions(
+                target,
+                unreleased.map(revision -> Unreleased.of(revision.aspects(), seen, release)),
+                fallback.filter(tested -> !target.equals(Optional.of(tested))));
     }
 
     public Scene withoutTarget() {
@@ -295,7 +328,7 @@ public final class Scene {
                 .toList();
         Observed unproven = new Observed(
                 objects,
-                target,
+                revisions(seen),
                 seen,
                 budgets,
                 new Replicas(places, "1"),
@@ -304,7 +337,9 @@ public final class Scene {
                 certificates,
                 refusedUsers,
                 status.withMembers(remembered()));
-        return (proven ? MutatedRollout.sanityTested(desired(), unproven, NOW) : unproven).withBackups(backups);
+        return (proven ? MutatedRollout.sanityTested(desired(), unproven, NOW) : unproven)
+                .withBackups(backups)
+                .withRejections(rejections);
     }
 
     private static boolean says(MemberSketch sketch, Role role) {

@@ -5,6 +5,7 @@ import dev.ensembled.kubernetes.client.EnsembleObjects;
 import dev.ensembled.kubernetes.client.FreshObjects;
 import dev.ensembled.kubernetes.client.RecentWrites;
 import dev.ensembled.kubernetes.observe.DriftConflict;
+import dev.ensembled.kubernetes.observe.Workload;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.desired.Manifests;
@@ -64,12 +65,30 @@ public final class KubernetesSteps {
             this.names = names;
         }
 
+        /** A pod template needs its Secrets; the other objects do not. */
         @Override
         public Outcome visit(Step.Apply step) {
-            Outcome ensured = secrets.ensure(desired, shapes.servers(names));
-            return ensured.isApplied()
-                    ? apply(step, shapes.of(desired, step.replicas()).tolerating(step.tolerated()))
-                    : ensured;
+            Workload servers = shapes.servers(names);
+            boolean writesTemplate =
+                    step.releases() || servers.set().filter(names::isOurs).isEmpty();
+            boolean hasSecrets =
+                    step.objects().stream().anyMatch(object -> object.kind().equals("Secret"));
+            Outcome ensured = writesTemplate || hasSecrets ? secrets.ensure(desired, servers) : new Outcome.Applied();
+            if (!ensured.isApplied() && writesTemplate && !isRestored(step)) {
+                return ensured;
+            }
+            Outcome applied = apply(step, shapes.of(desired, step.replicas()).tolerating(step.tolerated()));
+            return ensured.isApplied() ? applied : ensured;
+        }
+
+        /** Whether a StatefulSet that does not exist is created from the copy of its released template. */
+        private boolean isRestored(Step.Apply step) {
+            return !step.releases()
+                    && shapes.holding(
+                                    names,
+                                    Manifests.of(desired, shapes.of(desired, step.replicas())),
+                                    fresh.read(names))
+                            .isPresent();
         }
 
         private Outcome apply(Step.Apply step, Shape shape) {
@@ -79,7 +98,16 @@ public final class KubernetesSteps {
                     return adoption.take(desired, shape, live, step);
                 }
             }
-            return changes.apply(names, Manifests.of(desired, shape), step.objects());
+            if (!step.releases()) {
+                return changes.apply(names, shapes.released(desired, shape), step.objects());
+            }
+            Outcome released = changes.apply(names, Manifests.of(desired, shape), step.objects());
+            return released.isApplied() ? changes.deleteCopyOfTemplate(names) : released;
+        }
+
+        @Override
+        public Outcome visit(Step.Withdraw step) {
+            return statefulSets.withdraw(names, Manifests.of(desired, shapes.of(desired, 0)), step);
         }
 
         @Override
@@ -106,7 +134,11 @@ public final class KubernetesSteps {
         public Outcome visit(Step.ScaleDown step) {
             Outcome volumes = mayLoseVolumes() ? deleteVolumes(step) : new Outcome.Applied();
             return volumes.isApplied()
-                    ? statefulSets.scaleDown(desired, shapes.of(desired, step.replicas()), step)
+                    ? statefulSets.scaleDown(
+                            names,
+                            shapes.released(
+                                    desired, shapes.of(desired, step.replicas()).withPlaces(step.replicas())),
+                            step)
                     : volumes;
         }
 

@@ -17,11 +17,13 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,27 +39,63 @@ public record ObjectChanges(KubernetesClient client, RecentWrites writes, DriftC
     /** The kinds of objects that may exist in addition to the manifests. */
     private static final Set<String> KEPT = Set.of("PersistentVolumeClaim", "ConfigMap");
 
-    /** Applies objects in the order of the manifests, then deletes what is surplus; ends at the first failure. */
+    /**
+     * Applies objects in the order of the manifests, then deletes what is surplus. An object that is rejected keeps only those from being applied
+     * that need it: the StatefulSet needs its ConfigMap, and a new ensemble everything.
+     *
+     * @return the first failure
+     */
     public Outcome apply(ObjectNames names, Manifests desired, List<ObjectState> objects) {
+        boolean isNew = objects.stream().anyMatch(object -> object.isWorkload() && object.state() == State.MISSING);
+        Map<String, Outcome> rejected = new LinkedHashMap<>();
         for (HasMetadata wanted : desired.objects()) {
             Optional<ObjectState> state = objects.stream()
                     .filter(object -> object.kind().equals(wanted.getKind())
                             && object.name().equals(wanted.getMetadata().getName()))
                     .findFirst();
-            if (state.isPresent()) {
-                Outcome outcome =
-                        ApiFailure.expecting("apply " + state.get().label(), () -> apply(names, wanted, state.get()));
-                if (!outcome.isApplied()) {
-                    return outcome;
-                }
+            if (state.isEmpty() || mountsAny(wanted, rejected.keySet())) {
+                continue;
             }
+            Outcome outcome =
+                    ApiFailure.expecting("apply " + state.get().label(), () -> apply(names, wanted, state.get()));
+            if (outcome.isStale() || (isNew && !outcome.isApplied())) {
+                return outcome;
+            }
+            outcome.rejection().ifPresent(rejection -> rejected.put(state.get().label(), rejection));
         }
         for (ObjectState object : objects) {
             if (object.state() == State.SURPLUS) {
-                ApiFailure.expecting("delete " + object.label(), () -> deleteSurplus(names, object));
+                ApiFailure.expecting("delete " + object.label(), () -> deleteSurplus(names, object))
+                        .rejection()
+                        .ifPresent(rejection -> rejected.put(object.label(), rejection));
             }
         }
-        return markKept(names, desired, objects);
+        Outcome marked = markKept(names, desired, objects);
+        return rejected.values().stream().findFirst().orElse(marked);
+    }
+
+    private static boolean mountsAny(HasMetadata object, Set<String> labels) {
+        return object instanceof StatefulSet set
+                && set.getSpec().getTemplate().getSpec().getVolumes().stream()
+                        .anyMatch(volume -> volume.getConfigMap() != null
+                                && labels.contains(
+                                        "ConfigMap/" + volume.getConfigMap().getName()));
+    }
+
+    /** After a release, a StatefulSet that is deleted must not come back with the former template. If this fails, the copy is surplus. */
+    Outcome deleteCopyOfTemplate(ObjectNames names) {
+        ConfigMap copy = client.configMaps()
+                .inNamespace(names.id().namespace())
+                .withName(names.releasedTemplate())
+                .get();
+        if (copy != null && names.isOurs(copy)) {
+            ApiFailure.expecting("delete ConfigMap/" + names.releasedTemplate(), () -> {
+                client.resource(copy).lockResourceVersion().delete();
+                writes.removed(names, "ConfigMap", names.releasedTemplate());
+                return TAKEN;
+            });
+        }
+        return TAKEN;
     }
 
     /** Marks the objects that are not applied, so that other tools do not prune them. */

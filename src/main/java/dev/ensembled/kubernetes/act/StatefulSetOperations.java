@@ -1,5 +1,6 @@
 package dev.ensembled.kubernetes.act;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ensembled.kubernetes.client.ApiFailure;
 import dev.ensembled.kubernetes.client.FreshObjects;
 import dev.ensembled.kubernetes.client.MergePatch;
@@ -7,21 +8,29 @@ import dev.ensembled.kubernetes.client.Precondition;
 import dev.ensembled.kubernetes.client.RecentWrites;
 import dev.ensembled.kubernetes.observe.Volumes;
 import dev.ensembled.reconciler.cycle.Outcome;
+import dev.ensembled.reconciler.desired.CanonicalJson;
 import dev.ensembled.reconciler.desired.Desired;
+import dev.ensembled.reconciler.desired.FieldOwner;
 import dev.ensembled.reconciler.desired.Manifests;
 import dev.ensembled.reconciler.desired.ObjectNames;
+import dev.ensembled.reconciler.desired.ReleasedTemplate;
 import dev.ensembled.reconciler.desired.Shape;
 import dev.ensembled.reconciler.desired.StartPermitText;
 import dev.ensembled.reconciler.observed.Instance.StartPermit;
+import dev.ensembled.reconciler.rollout.Gate;
 import dev.ensembled.reconciler.rollout.Step;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.apps.ControllerRevision;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -69,15 +78,41 @@ public record StatefulSetOperations(KubernetesClient client, RecentWrites writes
     }
 
     /** Removes replicas from the highest ordinal on, if the StatefulSet still is as it was observed; their claims stay. */
-    public Outcome scaleDown(Desired desired, Shape shape, Step.ScaleDown scaleDown) {
-        ObjectNames names = ObjectNames.of(desired);
+    public Outcome scaleDown(ObjectNames names, Manifests fewer, Step.ScaleDown scaleDown) {
         Optional<StatefulSet> live = set(names);
         String seen = scaleDown.observed().version();
         if (live.filter(set -> version(set).equals(seen)).isEmpty()) {
             return new Outcome.Stale("StatefulSet/" + names.statefulSet() + " changed since it was observed");
         }
-        HasMetadata fewer = setOf(Manifests.of(desired, shape.withPlaces(scaleDown.replicas())));
-        return ApiFailure.expecting(scaleDown.describe(), () -> apply(names, live, fewer));
+        return ApiFailure.expecting(scaleDown.describe(), () -> apply(names, live, fewer.statefulSet()));
+    }
+
+    /** Writes the pod template of a former revision, which Kubernetes keeps in a ControllerRevision. */
+    public Outcome withdraw(ObjectNames names, Manifests wanted, Step.Withdraw step) {
+        return ApiFailure.expecting(step.describe(), () -> {
+            Optional<StatefulSet> live = set(names);
+            Optional<Outcome> stale = new ObservedObject(names, "StatefulSet/" + names.statefulSet(), step.observed())
+                    .staleness(live, writes);
+            if (stale.isPresent()) {
+                return stale.get();
+            }
+            ControllerRevision revision = client.apps()
+                    .controllerRevisions()
+                    .inNamespace(names.id().namespace())
+                    .withName(step.to().id())
+                    .get();
+            if (revision == null) {
+                return new Outcome.Blocked(
+                        Gate.REFUSED_BY_API,
+                        step.describe() + ": its ControllerRevision does not exist any more. Push a revert");
+            }
+            ObjectNode template =
+                    (ObjectNode) CanonicalJson.tree(revision.getData()).at("/spec/template");
+            template.remove("$patch");
+            ReleasedTemplate tested = ReleasedTemplate.of(template, live.orElseThrow(), List.of());
+            return apply(
+                    names, live, wanted.holding(names, tested, Optional.empty()).statefulSet());
+        });
     }
 
     /** Whether the StatefulSet still is the one on which a scale-down was decided. */
@@ -119,7 +154,8 @@ public record StatefulSetOperations(KubernetesClient client, RecentWrites writes
      */
     public Outcome rebuild(Desired desired, Shape shape, Step.RecreateStatefulSet rebuild) {
         ObjectNames names = ObjectNames.of(desired);
-        HasMetadata anew = setOf(Manifests.of(desired, shape.withWantedVolumes(desired)));
+        HasMetadata anew =
+                Manifests.of(desired, shape.withWantedVolumes(desired)).statefulSet();
         return ApiFailure.expecting(rebuild.describe(), () -> {
             Optional<StatefulSet> live = set(names);
             // A daemon that was killed in between has deleted it.
@@ -142,7 +178,38 @@ public record StatefulSetOperations(KubernetesClient client, RecentWrites writes
                 }
             }
             writes.removed(names, "StatefulSet", names.statefulSet());
-            return apply(names, Optional.empty(), anew);
+            Outcome created = apply(names, Optional.empty(), anew);
+            live.filter(names::isOurs).ifPresent(former -> restoreFieldsOfOthers(names, former));
+            return created;
+        });
+    }
+
+    /**
+     * Gives the new StatefulSet what other managers had added to the pod template of the former one, such as the annotation of
+     * {@code kubectl rollout restart}. Without it, the template would be another revision, and every server would be restarted.
+     */
+    private void restoreFieldsOfOthers(ObjectNames names, StatefulSet former) {
+        FieldOwner.fieldsByManager(CanonicalJson.tree(former)).forEach((manager, fields) -> {
+            if (manager.equals(RecentWrites.FIELD_MANAGER)
+                    || fields.at("/spec/template").isEmpty()) {
+                return;
+            }
+            StatefulSet theirs = new StatefulSetBuilder()
+                    .withNewMetadata()
+                    .withNamespace(names.id().namespace())
+                    .withName(names.statefulSet())
+                    .endMetadata()
+                    .withNewSpec()
+                    .withTemplate(client.getKubernetesSerialization()
+                            .convertValue(fields.at("/spec/template"), PodTemplateSpec.class))
+                    .endSpec()
+                    .build();
+            // A conflict with our own fields means that the template has changed anyway.
+            ApiFailure.expecting("restore the fields of " + manager, () -> {
+                writes.wrote(
+                        names, client.resource(theirs).fieldManager(manager).serverSideApply());
+                return TAKEN;
+            });
         });
     }
 
@@ -198,13 +265,6 @@ public record StatefulSetOperations(KubernetesClient client, RecentWrites writes
 
     private Optional<StatefulSet> set(ObjectNames names) {
         return new FreshObjects(client).statefulSet(names);
-    }
-
-    private static HasMetadata setOf(Manifests manifests) {
-        return manifests.objects().stream()
-                .filter(StatefulSet.class::isInstance)
-                .findFirst()
-                .orElseThrow();
     }
 
     public static String version(StatefulSet set) {

@@ -50,7 +50,7 @@ public record ApiFailure(KubernetesClientException cause) {
             if (failure.isConflict() || failure.notFound()) {
                 return new Outcome.Stale(doing + ": " + failure.message());
             }
-            if (failure.refused()) {
+            if (failure.refused() || failure.refusedByAdmission().isPresent()) {
                 return new Outcome.Blocked(Gate.REFUSED_BY_API, doing + ": " + failure.explained());
             }
             throw failure.retryLater(doing);

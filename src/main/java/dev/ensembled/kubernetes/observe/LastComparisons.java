@@ -11,6 +11,7 @@ import dev.ensembled.reconciler.state.PerEnsemble;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.lang.ref.SoftReference;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -28,6 +29,15 @@ public final class LastComparisons {
         this.last = state.perEnsemble();
     }
 
+    /**
+     * How the objects differ from their manifests.
+     *
+     * @param objects compared with the manifests that have the released pod template
+     * @param unreleased compared with those of the spec; empty if that is the same
+     * @param aspects of the pod template that the spec asks for
+     */
+    public record Differences(List<ObjectState> objects, List<ObjectState> unreleased, Map<String, String> aspects) {}
+
     /** What a comparison depends on: the wish, and the versions of the objects that were compared with it. */
     private record Basis(Wish wish, Set<String> versions) {}
 
@@ -41,15 +51,15 @@ public final class LastComparisons {
      *     later
      * @param states empty if an object was not as wanted: what is reported of it depends on more than this basis
      */
-    private record Comparison(Basis basis, SoftReference<Manifests> manifests, Optional<List<ObjectState>> states) {
+    private record Comparison(Basis basis, SoftReference<Manifests> manifests, Optional<Differences> states) {
         Optional<Manifests> manifests(Wish wish) {
             return basis.wish().equals(wish) ? Optional.ofNullable(manifests.get()) : Optional.empty();
         }
     }
 
     /** Returns the states of the objects; compares them only if that can give another result than the last time. */
-    public List<ObjectState> of(
-            Desired desired, Shape shape, EnsembleObjects live, Function<Manifests, List<ObjectState>> comparison) {
+    public Differences of(
+            Desired desired, Shape shape, EnsembleObjects live, Function<Manifests, Differences> comparison) {
         Wish wish = new Wish(desired, shape);
         Basis basis = new Basis(wish, versions(live));
         Optional<Comparison> known = Optional.ofNullable(last.get(desired.id()));
@@ -58,8 +68,9 @@ public final class LastComparisons {
                 .orElseGet(() -> {
                     Manifests manifests = known.flatMap(comparable -> comparable.manifests(wish))
                             .orElseGet(() -> Manifests.of(desired, shape));
-                    List<ObjectState> states = comparison.apply(manifests);
-                    boolean asWanted = states.stream().allMatch(state -> state.state() == State.CURRENT);
+                    Differences states = comparison.apply(manifests);
+                    boolean asWanted = states.unreleased().isEmpty()
+                            && states.objects().stream().allMatch(state -> state.state() == State.CURRENT);
                     last.put(
                             desired.id(),
                             new Comparison(

@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The current shape of an ensemble's objects, which a change has to keep. */
 public final class ObjectShapes {
@@ -49,6 +50,13 @@ public final class ObjectShapes {
                 .flatMap(claim -> names.claim(claim.getClaimName()).stream())
                 .anyMatch(Claim::isOfLog);
         return mounts && !LogVolume.hasLeft(Aspects.of(pod.getMetadata().getAnnotations()));
+    }
+
+    /** Whether the StatefulSet can return to the template of this pod: a server would not find a transaction log that has moved since. */
+    public static boolean keepsLogOf(ObjectNames names, StatefulSet set, Pod pod) {
+        boolean moves = Stream.of(pod.getMetadata(), set.getSpec().getTemplate().getMetadata())
+                .anyMatch(metadata -> LogVolume.hasLeft(Aspects.of(metadata.getAnnotations())));
+        return !moves && usesLogVolume(names, pod) == hasLogTemplate(names, set);
     }
 
     private static LogVolume log(Desired desired, StatefulSet set) {

@@ -48,9 +48,20 @@ import java.util.stream.Stream;
  * </ol>
  *
  * @param lagging whether the StatefulSet's claims would have to be larger
+ * @param holding whether the manifests have the released pod template, which is not what the spec asks for
  */
 public record ObjectStates(
-        ObjectNames names, EnsembleObjects live, boolean formed, boolean lagging, DriftConflict conflict) {
+        ObjectNames names,
+        EnsembleObjects live,
+        boolean formed,
+        boolean lagging,
+        boolean holding,
+        DriftConflict conflict) {
+    /** Compares with manifests that have the pod template of the spec. */
+    public ObjectStates(
+            ObjectNames names, EnsembleObjects live, boolean formed, boolean lagging, DriftConflict conflict) {
+        this(names, live, formed, lagging, false, conflict);
+    }
 
     public List<ObjectState> of(Manifests desired) {
         List<ObjectState> states =
@@ -85,12 +96,17 @@ public record ObjectStates(
     private ObjectState state(HasMetadata wanted, HasMetadata found) {
         String kind = wanted.getKind();
         String name = wanted.getMetadata().getName();
+        boolean isHeld = holding && found instanceof StatefulSet;
         JsonNode there = CanonicalJson.tree(found);
         List<Difference> differences = Drift.between(CanonicalJson.tree(wanted), there).stream()
                 .filter(difference -> !isByAdmission(kind, difference, there))
+                .filter(difference -> !isHeld || !difference.path().endsWith(Manifests.APPLIED))
                 .toList();
-        boolean sameWish = Objects.equals(applied(wanted), applied(found));
         List<String> paths = differences.stream().map(Difference::path).toList();
+        // A template that was read back has another digest than it was applied with, so only its fields can be
+        // compared.
+        boolean sameWish = isAppliedFrom(wanted, found)
+                || (isHeld && paths.stream().allMatch(path -> path.startsWith("spec.template.")));
         if (!sameWish) {
             return new ObjectState(kind, name, State.OUTDATED, paths, "");
         }
@@ -187,6 +203,11 @@ public record ObjectStates(
                 names.add(volume.getConfigMap().getName());
             }
         }
+    }
+
+    /** Whether an object was applied from this manifest last. */
+    public static boolean isAppliedFrom(HasMetadata wanted, HasMetadata found) {
+        return Objects.equals(applied(wanted), applied(found));
     }
 
     private static String applied(HasMetadata object) {

@@ -119,6 +119,13 @@ public final class KubernetesStore implements EnsembleStore {
     }
 
     @Override
+    public Optional<StoredEnsemble> disallowed(EnsembleId id) {
+        return ApiFailure.calling("read " + id, () -> resources.get(id))
+                .filter(KubernetesStore::remains)
+                .flatMap(readings::disallowed);
+    }
+
+    @Override
     public Set<EnsembleId> unreadable() {
         return ApiFailure.calling("list ensembles", resources::list).stream()
                 .filter(KubernetesStore::remains)
@@ -210,6 +217,7 @@ public final class KubernetesStore implements EnsembleStore {
 
     private boolean has(GenericKubernetesResource stored, EnsembleStatus status) {
         return readings.valid(stored)
+                .or(() -> readings.disallowed(stored))
                 .map(accepted -> CanonicalJson.tree(accepted.status()))
                 .filter(CanonicalJson.tree(status)::equals)
                 .isPresent();

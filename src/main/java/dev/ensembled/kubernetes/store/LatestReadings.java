@@ -44,9 +44,15 @@ final class LatestReadings {
         return read(resource) instanceof Valid valid ? Optional.of(valid.accepted()) : Optional.empty();
     }
 
+    /** Returns the ensemble of a stored resource that breaks no other rule than the policy of the installation. */
+    Optional<StoredEnsemble> disallowed(GenericKubernetesResource resource) {
+        return read(resource) instanceof ResourceReader.Invalid invalid ? invalid.disallowed() : Optional.empty();
+    }
+
     /** Returns a digest of what the spec of a stored resource means; an empty text if it breaks our rules. */
     String digest(GenericKubernetesResource resource) {
-        return latest(resource).spec().digest();
+        Spec spec = latest(resource).spec();
+        return spec.violations().isEmpty() ? spec.digest() : "";
     }
 
     /** Returns the status of a stored resource, valid or not; empty if it cannot be read. */

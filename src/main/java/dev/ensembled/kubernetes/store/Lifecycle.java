@@ -173,7 +173,10 @@ public final class Lifecycle implements AutoCloseable {
             return !held || remove(id, resource);
         }
         if (readings.read(resource) instanceof ResourceReader.Invalid invalid) {
-            reports.invalid(resource, invalid.reason());
+            // Otherwise the cycles, which still repair the ensemble, report it.
+            if (invalid.disallowed().isEmpty()) {
+                reports.invalid(resource, invalid.reason());
+            }
         } else if (saysDelete(resource) != held) {
             setFinalizers(resource, held ? Teardown.withoutFinalizer(resource) : Teardown.withFinalizer(resource));
         }

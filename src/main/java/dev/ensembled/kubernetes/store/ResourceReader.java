@@ -37,14 +37,18 @@ record ResourceReader(KubernetesSerialization serialization, Policy policy) {
 
     record Valid(StoredEnsemble accepted) implements Reading {}
 
-    /** The resource breaks our rules: no step is taken for it, and its status reports the reason. */
-    record Invalid(EnsembleId id, String reason) implements Reading {}
+    /**
+     * The resource breaks our rules: nothing of its spec is rolled out, and its status reports the reason.
+     *
+     * @param disallowed the ensemble, if it has served and only the policy of the installation does not allow it; otherwise no step is taken for it
+     */
+    record Invalid(EnsembleId id, String reason, Optional<StoredEnsemble> disallowed) implements Reading {}
 
     /**
      * What a spec means. It depends on the generation of the resource alone, so it stays the same while only the status or the metadata
      * changes.
      *
-     * @param spec empty if it breaks our rules
+     * @param spec empty if it breaks other rules than the policy of the installation
      * @param digest of the spec; empty text if there is no valid one
      * @param violations why it breaks our rules, for people
      */
@@ -55,8 +59,17 @@ record ResourceReader(KubernetesSerialization serialization, Policy policy) {
     }
 
     Spec spec(GenericKubernetesResource resource) {
+        Spec strict = spec(resource, policy);
+        if (strict.spec().isPresent()) {
+            return strict;
+        }
+        Spec lenient = spec(resource, policy.withoutLimitsOfPods());
+        return new Spec(lenient.spec(), lenient.digest(), strict.violations());
+    }
+
+    private Spec spec(GenericKubernetesResource resource, Policy rules) {
         try {
-            ParsedCommit parsed = parsed(resource);
+            ParsedCommit parsed = parsed(resource, rules);
             if (!parsed.violations().isEmpty()) {
                 return Spec.invalid(reason(parsed.violations()));
             }
@@ -77,12 +90,19 @@ record ResourceReader(KubernetesSerialization serialization, Policy policy) {
     Reading read(GenericKubernetesResource resource, Spec spec) {
         EnsembleId id = id(resource);
         if (spec.spec().isEmpty()) {
-            return new Invalid(id, spec.violations());
+            return new Invalid(id, spec.violations(), Optional.empty());
         }
         try {
-            return new Valid(accepted(id, resource, spec.spec().get(), spec.digest()));
+            StoredEnsemble stored = accepted(id, resource, spec);
+            // An edit by hand is not what the ensemble ran with, and its Git source puts the accepted spec back.
+            return spec.violations().isEmpty()
+                    ? new Valid(stored)
+                    : new Invalid(
+                            id,
+                            spec.violations(),
+                            Optional.of(stored).filter(one -> one.status().wasBootstrapped() && !one.edited()));
         } catch (RuntimeException e) {
-            return new Invalid(id, unreadable(e));
+            return new Invalid(id, unreadable(e), Optional.empty());
         }
     }
 
@@ -105,20 +125,20 @@ record ResourceReader(KubernetesSerialization serialization, Policy policy) {
                 resource.getMetadata().getNamespace(), resource.getMetadata().getName());
     }
 
-    private StoredEnsemble accepted(
-            EnsembleId id, GenericKubernetesResource resource, EnsembleSpec spec, String digest) {
+    private StoredEnsemble accepted(EnsembleId id, GenericKubernetesResource resource, Spec spec) {
         Map<String, String> annotations =
                 Objects.requireNonNullElse(resource.getMetadata().getAnnotations(), Map.of());
         String put = annotations.get(SourceAnnotations.SPEC_DIGEST);
         return new StoredEnsemble(
                 id,
-                spec,
+                spec.spec().orElseThrow(),
                 resource.getMetadata().getGeneration(),
                 SourceAnnotations.read(annotations),
-                put != null && !put.equals(digest),
+                put != null && !put.equals(spec.digest()),
                 RequestAnnotations.of(resource.getMetadata()),
                 status(resource),
-                Objects.requireNonNullElse(resource.getMetadata().getLabels(), Map.of()));
+                Objects.requireNonNullElse(resource.getMetadata().getLabels(), Map.of()),
+                Optional.of(spec.violations()).filter(text -> !text.isEmpty()));
     }
 
     EnsembleStatus status(GenericKubernetesResource resource) {
@@ -126,9 +146,9 @@ record ResourceReader(KubernetesSerialization serialization, Policy policy) {
         return status == null ? EnsembleStatus.empty() : serialization.convertValue(status, EnsembleStatus.class);
     }
 
-    private ParsedCommit parsed(GenericKubernetesResource resource) throws JsonProcessingException {
+    private ParsedCommit parsed(GenericKubernetesResource resource, Policy rules) throws JsonProcessingException {
         String name = id(resource).toString();
-        return new SpecReader(resource.getMetadata().getNamespace(), policy)
+        return new SpecReader(resource.getMetadata().getNamespace(), rules)
                 .read(List.of(SourceFile.of(name, text(resource))));
     }
 

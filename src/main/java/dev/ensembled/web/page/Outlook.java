@@ -13,7 +13,6 @@ import dev.ensembled.reconciler.observed.Revision;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -26,18 +25,13 @@ import java.util.stream.Collectors;
  * @param steps those after a gate that people or controllers open included
  */
 record Outlook(List<ForecastStep> steps, Ending ending) {
-    private static final Set<ObjectState.State> TO_BE_APPLIED = EnumSet.of(
-            ObjectState.State.MISSING,
-            ObjectState.State.OUTDATED,
-            ObjectState.State.DRIFTED,
-            ObjectState.State.SURPLUS);
-
     /** Returns the outlook; empty if none can be made. */
     static Optional<Outlook> of(RecordedCommit commit, ReconcileCycle.Result result, Instant now) {
         Observed observed = result.observed();
-        boolean applied = observed.objects().stream().noneMatch(object -> TO_BE_APPLIED.contains(object.state()));
+        boolean applied = observed.objects().stream().noneMatch(ObjectState::isPending);
         try {
-            return observed.target()
+            return observed.revisions()
+                    .wanted()
                     .filter(wanted -> applied)
                     .map(wanted -> of(restarted(commit), result.ensemble(), observed, wanted, now));
         } catch (RuntimeException e) {

@@ -47,7 +47,8 @@ public record ServerRow(
         Optional<Instance> instance = member.flatMap(Member::instance);
         boolean outdated = instance.isPresent()
                 && result.observed()
-                        .target()
+                        .revisions()
+                        .wanted()
                         .map(Revision::id)
                         .filter(target -> !target.equals(status.revision()))
                         .isPresent();

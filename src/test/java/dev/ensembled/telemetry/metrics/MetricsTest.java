@@ -14,6 +14,7 @@ import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.observed.ObjectState;
 import dev.ensembled.reconciler.observed.Observed;
+import dev.ensembled.reconciler.observed.Revisions;
 import dev.ensembled.reconciler.observed.Server;
 import dev.ensembled.reconciler.observed.Server.Role;
 import dev.ensembled.reconciler.plan.RestartReason;
@@ -237,7 +238,8 @@ class MetricsTest {
                                 new ObjectState("Service", "kafka", ObjectState.State.DRIFTED, List.of("x"), "kubectl"),
                                 new ObjectState("ConfigMap", "kafka", ObjectState.State.OUTDATED, List.of(), "")),
                         3,
-                        1)),
+                        1,
+                        true)),
                 new Outcome.Applied(),
                 List.of());
 
@@ -297,7 +299,7 @@ class MetricsTest {
                 .build();
         Observed observed = new Observed(
                 List.of(),
-                Optional.empty(),
+                Revisions.released(Optional.empty()),
                 members,
                 List.of(),
                 Observed.Replicas.NONE,

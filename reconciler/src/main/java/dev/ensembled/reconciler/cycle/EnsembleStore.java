@@ -36,6 +36,14 @@ public interface EnsembleStore extends SourceStore, SourceChanges {
         return Optional.empty();
     }
 
+    /**
+     * Returns an {@linkplain #invalid invalid} ensemble, with its violations, if only the policy of the installation does not allow its
+     * spec. Its servers are still repaired.
+     */
+    default Optional<StoredEnsemble> disallowed(EnsembleId id) {
+        return Optional.empty();
+    }
+
     /** Why the store would refuse this spec, as {@link #accept} does; empty if it would not. Writes nothing. */
     default Optional<String> refusal(EnsembleId id, EnsembleSpec spec) {
         return Optional.empty();

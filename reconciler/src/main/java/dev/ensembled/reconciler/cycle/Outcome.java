@@ -1,6 +1,8 @@
 package dev.ensembled.reconciler.cycle;
 
 import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.WaitsFor;
+import java.util.Optional;
 
 /** How a step ended. */
 public sealed interface Outcome {
@@ -14,6 +16,11 @@ public sealed interface Outcome {
     /** Whether the step was taken. */
     default boolean isApplied() {
         return false;
+    }
+
+    /** This outcome if the step will be blocked again until a person acts. */
+    default Optional<Blocked> rejection() {
+        return Optional.empty();
     }
 
     /** Whether a precondition of the step did not hold. */
@@ -57,6 +64,11 @@ public sealed interface Outcome {
 
     /** A gate that only the platform knows blocked the step, such as a disruption budget; nothing was changed. */
     record Blocked(Gate gate, String reason) implements Outcome {
+        @Override
+        public Optional<Blocked> rejection() {
+            return Optional.of(this).filter(blocked -> gate.waitsFor() == WaitsFor.PEOPLE);
+        }
+
         @Override
         public String word() {
             return "blocked";

@@ -5,6 +5,7 @@ import dev.ensembled.reconciler.cycle.Platform.ReadMode;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.history.History;
 import dev.ensembled.reconciler.observed.Observed;
+import dev.ensembled.reconciler.observed.Rejections;
 import dev.ensembled.reconciler.rollout.Decision;
 import dev.ensembled.reconciler.rollout.DueBackup;
 import dev.ensembled.reconciler.rollout.Gate;
@@ -13,6 +14,7 @@ import dev.ensembled.reconciler.rollout.StartPermits;
 import dev.ensembled.reconciler.rollout.Step;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.RolloutStatus;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import dev.ensembled.reconciler.state.PerEnsemble;
 import java.time.Clock;
@@ -30,7 +32,8 @@ import java.util.Optional;
  *       out.
  *   <li>Report before a disruptive step, so that what each server had acknowledged is recorded before it stops.
  *   <li>Act: at most one step.
- *   <li>Report what was decided, and the outcome of the step; record the step in the history.
+ *   <li>Report what was decided, and the outcome of the step.
+ *   <li>If no step was taken, begin the backup that is due. Record the step in the history.
  *   <li>Remove start permits that must not be used any more.
  * </ol>
  *
@@ -49,6 +52,7 @@ public final class ReconcileCycle {
     /** What the cycle in progress has observed, for the report if it fails after that. */
     private final PerEnsemble<Observed> unreported;
 
+    private final RejectedSteps rejected;
     private final Clock clock;
     private final Decider decider;
 
@@ -81,6 +85,7 @@ public final class ReconcileCycle {
         this.histories = new HistoryRecorder(store);
         this.followed = new FollowedHistories(store);
         this.unreported = store.inMemory().perEnsemble();
+        this.rejected = new RejectedSteps(store);
         this.clock = clock;
         this.decider = decider;
     }
@@ -107,6 +112,17 @@ public final class ReconcileCycle {
 
         public EnsembleStatus status() {
             return ensemble.status();
+        }
+
+        /** The decision; or, if its step was blocked or has failed, the gate that the status has for that. */
+        private Decision reported() {
+            RolloutStatus rollout = status().rollout();
+            return decision.act()
+                    .flatMap(act -> Gate.named(rollout.gate()))
+                    .map(gate -> stalled()
+                            ? new Decision.Stalled(gate, rollout.reason())
+                            : (Decision) new Decision.Wait(gate, rollout.reason(), Optional.empty()))
+                    .orElse(decision);
         }
 
         /** How the step ended; empty if none was tried. */
@@ -136,7 +152,7 @@ public final class ReconcileCycle {
      */
     public Optional<Result> run(EnsembleId id) {
         unreported.remove(id);
-        Optional<StoredEnsemble> accepted = store.get(id);
+        Optional<StoredEnsemble> accepted = stored(id);
         if (accepted.isEmpty()) {
             refuseInvalid(id);
             store.inMemory().forget(id);
@@ -153,7 +169,7 @@ public final class ReconcileCycle {
      * @throws RetryLaterException if the store or the platform could not be reached
      */
     public Optional<Result> follow(EnsembleId id) {
-        Optional<StoredEnsemble> accepted = store.get(id);
+        Optional<StoredEnsemble> accepted = stored(id);
         if (accepted.isEmpty()) {
             refuseInvalid(id);
             store.inMemory().forget(id);
@@ -172,7 +188,7 @@ public final class ReconcileCycle {
      */
     public Optional<Result> fail(EnsembleId id, Decision held, boolean repeated, Optional<Result> last) {
         Optional<Observed> observed = Optional.ofNullable(unreported.remove(id));
-        return store.get(id)
+        return stored(id)
                 .map(accepted -> accepted.with(reporter.fail(accepted, observed, held, repeated)))
                 .map(reported -> new Result(
                         reported,
@@ -181,6 +197,10 @@ public final class ReconcileCycle {
                         observed.or(() -> last.map(Result::observed))
                                 .orElseGet(() -> Observed.nothing(reported.status())),
                         last.map(Result::history).orElse(History.EMPTY)));
+    }
+
+    private Optional<StoredEnsemble> stored(EnsembleId id) {
+        return store.get(id).or(() -> store.disallowed(id));
     }
 
     /** Fails for an ensemble whose stored spec is invalid: its servers still run, so a cycle must not treat it as removed. */
@@ -208,22 +228,30 @@ public final class ReconcileCycle {
         Result result = view.decision()
                 .act()
                 .map(act -> act(accepted, desired, view.observed(), act))
-                .orElseGet(() -> {
-                    Optional<Attempt> backup = backUp(desired, view);
-                    EnsembleStatus status = reporter.report(accepted, desired, view.observed(), view.decision());
-                    return recorded(accepted.with(status), view.decision(), backup, view.observed());
-                });
+                .orElseGet(() -> hold(accepted, desired, view));
+        Result last = backUp(desired, result).orElse(result);
+        History history = histories.record(last, clock.instant());
         StartPermits.spent(view.observed()).forEach(instance -> platform.removePermit(desired, instance));
-        return result;
+        return last.with(history);
+    }
+
+    private Result hold(StoredEnsemble accepted, Desired desired, Observation view) {
+        rejected.unwanted(accepted, view.decidedAt());
+        Observed observed = view.observed().withRejections(rejections(accepted));
+        EnsembleStatus status = reporter.report(accepted, desired, observed, view.decision());
+        return new Result(accepted.with(status), view.decision(), Optional.empty(), observed, History.EMPTY);
     }
 
     /** Begins the backup that is due. The servers stay as they are meanwhile, so this is no step of the rollout. */
-    private Optional<Attempt> backUp(Desired desired, Observation view) {
+    private Optional<Result> backUp(Desired desired, Result result) {
         Instant now = clock.instant();
-        return DueBackup.of(desired, view.observed(), view.decision(), now)
-                .map(due -> new Attempt(due, "it is due", take(due, desired, view.observed()), now, clock.instant()))
+        Decision held = result.reported();
+        return DueBackup.of(desired, result.observed(), held, now)
+                .map(due -> new Attempt(due, "it is due", take(due, desired, result.observed()), now, clock.instant()))
                 // The next cycle tries again, and nothing waits for it
-                .filter(begun -> begun.outcome().isApplied());
+                .filter(begun -> begun.outcome().isApplied())
+                .map(begun ->
+                        new Result(result.ensemble(), held, Optional.of(begun), result.observed(), History.EMPTY));
     }
 
     private Result act(StoredEnsemble accepted, Desired desired, Observed observed, Decision.Act act) {
@@ -232,15 +260,26 @@ public final class ReconcileCycle {
         Instant began = clock.instant();
         Outcome outcome = take(act.step(), desired, observed);
         Attempt attempt = new Attempt(act.step(), act.reason(), outcome, began, clock.instant());
-        EnsembleStatus status = reporter.report(announced, desired, observed, act, outcome);
-        return recorded(accepted.with(status), act, Optional.of(attempt), observed);
+        rejected.tried(accepted, attempt);
+        Observed after = observed.withRejections(rejections(accepted));
+        // A rejection must not hide what else the ensemble waits for, such as a member that is down.
+        EnsembleStatus status = outcome.rejection()
+                .map(rejection -> decide(accepted, desired, after, attempt.ended()))
+                .filter(next -> next.closedGate().isPresent())
+                .map(next -> reporter.report(announced, desired, after, next))
+                .orElseGet(() -> reporter.report(announced, desired, after, act, outcome));
+        return new Result(accepted.with(status), act, Optional.of(attempt), after, History.EMPTY);
     }
 
     private Outcome take(Step step, Desired desired, Observed observed) {
         return step.accept(new Step.Visitor<>() {
             @Override
             public Outcome visit(Step.OfPlatform taken) {
-                return platform.act(desired, taken);
+                try {
+                    return platform.act(desired, taken);
+                } catch (RefusedException e) {
+                    return new Outcome.Blocked(e.gate(), e.getMessage());
+                }
             }
 
             /** The report that follows each step writes the status. */
@@ -267,12 +306,7 @@ public final class ReconcileCycle {
         });
     }
 
-    private Result recorded(StoredEnsemble reported, Decision decision, Optional<Attempt> attempt, Observed observed) {
-        Result result = new Result(reported, decision, attempt, observed, History.EMPTY);
-        return result.with(histories.record(result, clock.instant()));
-    }
-
-    private record Observation(Observed observed, Decision decision) {}
+    private record Observation(Observed observed, Decision decision, Instant decidedAt) {}
 
     private Observation observe(StoredEnsemble accepted, Desired desired) {
         Observation cached = observe(accepted, desired, ReadMode.CACHED);
@@ -286,11 +320,18 @@ public final class ReconcileCycle {
 
     private Observation observe(StoredEnsemble accepted, Desired desired, ReadMode mode) {
         EnsembleStatus reported = reporter.lastReported(accepted);
-        Observed observed = platform.observe(desired, reported, mode).withBackups(backups.observe(desired, reported));
-        return new Observation(observed, decide(accepted, desired, observed));
+        Observed observed = platform.observe(desired, reported, mode)
+                .withBackups(backups.observe(desired, reported))
+                .withRejections(rejections(accepted));
+        Instant now = clock.instant();
+        return new Observation(observed, decide(accepted, desired, observed, now), now);
     }
 
-    private Decision decide(StoredEnsemble accepted, Desired desired, Observed observed) {
+    private Rejections rejections(StoredEnsemble accepted) {
+        return new Rejections(accepted.violations(), platform.refusal(accepted.spec()), rejected.of(accepted));
+    }
+
+    private Decision decide(StoredEnsemble accepted, Desired desired, Observed observed, Instant now) {
         // Once no file defines the ensemble any more, people change it by editing its resource.
         if (accepted.edited()
                 && accepted.source().filter(SourceState::isReleased).isEmpty()) {
@@ -299,8 +340,6 @@ public final class ReconcileCycle {
                     "the stored spec was edited; waiting for the Git source to restore the accepted spec",
                     Optional.empty());
         }
-        return platform.refusal(accepted.spec())
-                .<Decision>map(Decision.Refused::new)
-                .orElseGet(() -> decider.next(desired, observed, clock.instant()));
+        return decider.next(desired, observed, now);
     }
 }

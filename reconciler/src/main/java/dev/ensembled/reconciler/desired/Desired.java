@@ -64,6 +64,11 @@ public record Desired(
         return new Desired(id, spec, generation, members, requests, Map.of());
     }
 
+    /** Returns the same with other member slots than the spec asks for. */
+    public Desired with(List<MemberSlot> others) {
+        return new Desired(id, spec, generation, others, requests, labels);
+    }
+
     /** Whether the spec asks for this member slot. */
     public boolean wants(int member) {
         return member >= firstId() && member < firstId() + members.size();

@@ -2,10 +2,15 @@ package dev.ensembled.reconciler.desired;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ensembled.reconciler.desired.Drift.Difference;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
@@ -58,6 +63,49 @@ public final class FieldOwner {
                 .anyMatch(entry -> owns(entry.path("fieldsV1"), difference));
     }
 
+    /** Returns, for each field manager, the part of a live object that it owns; the status is left out. */
+    public static Map<String, JsonNode> fieldsByManager(JsonNode live) {
+        Map<String, JsonNode> owned = new TreeMap<>();
+        entries(live)
+                .filter(entry -> entry.path("subresource").asText().isEmpty()
+                        && entry.path("fieldsV1").isObject())
+                // A manager has one entry for what it applied, and one for what it patched.
+                .sorted(Comparator.comparing(entry -> entry.path("operation").asText()))
+                .forEach(
+                        entry -> owned.putIfAbsent(entry.path("manager").asText(), part(live, entry.path("fieldsV1"))));
+        return owned;
+    }
+
+    private static JsonNode part(JsonNode value, JsonNode fields) {
+        if (fields.isEmpty() || !value.isContainerNode()) {
+            return value;
+        }
+        if (value.isArray()) {
+            ArrayNode elements = JsonNodeFactory.instance.arrayNode();
+            value.forEach(element -> fields.properties()
+                    .forEach(field -> partOfElement(element, field.getKey(), field.getValue())
+                            .ifPresent(elements::add)));
+            return elements;
+        }
+        ObjectNode part = JsonNodeFactory.instance.objectNode();
+        value.properties().stream()
+                .filter(field -> fields.has("f:" + field.getKey()))
+                .forEach(field -> part.set(field.getKey(), part(field.getValue(), fields.get("f:" + field.getKey()))));
+        return part;
+    }
+
+    /** An element of a list is named by its value ({@code v:}), or by those of its fields that are its key ({@code k:}). */
+    private static Optional<JsonNode> partOfElement(JsonNode element, String name, JsonNode fields) {
+        if (!name.startsWith("k:")) {
+            return Optional.of(element).filter(value -> name.equals("v:" + value));
+        }
+        return Optional.of(key(name.substring(2)))
+                .filter(key -> key.isObject()
+                        && key.properties().stream()
+                                .allMatch(field -> field.getValue().equals(element.get(field.getKey()))))
+                .map(key -> part(element, fields).<ObjectNode>deepCopy().setAll((ObjectNode) key));
+    }
+
     private static Stream<JsonNode> entries(JsonNode live) {
         return StreamSupport.stream(live.path("metadata").path("managedFields").spliterator(), false);
     }
@@ -90,16 +138,15 @@ public final class FieldOwner {
     }
 
     private static boolean names(String key, String id) {
+        return key(key).valueStream().anyMatch(value -> value.asText().equals(id));
+    }
+
+    private static JsonNode key(String text) {
         try {
-            for (JsonNode value : CanonicalJson.MAPPER.readTree(key)) {
-                if (value.asText().equals(id)) {
-                    return true;
-                }
-            }
-            return false;
+            return CanonicalJson.MAPPER.readTree(text);
         } catch (JsonProcessingException e) {
             // A form of key that this version does not support: then its owner is not known.
-            return false;
+            return MissingNode.getInstance();
         }
     }
 }

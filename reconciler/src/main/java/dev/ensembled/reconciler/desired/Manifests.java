@@ -21,6 +21,8 @@ import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The Kubernetes objects of an ensemble, in the order in which they are applied: the StatefulSet last, because its pods
@@ -76,7 +78,7 @@ public record Manifests(List<HasMetadata> objects) {
         ObjectNames names = ObjectNames.of(desired);
         ServerFiles files = ServerFiles.of(desired, shape.tls(), shape.users());
         List<ObjectNode> objects = new ArrayList<>(List.of(
-                tree(config(names, files)),
+                tree(config(names, names.configMap(files.digest()), files.texts())),
                 tree(headlessService(names, shape.tls())),
                 tree(clientService(names, shape.tls())),
                 tree(budget(names, desired, shape))));
@@ -87,21 +89,51 @@ public record Manifests(List<HasMetadata> objects) {
         return objects.stream().map(Manifests::sealed).toList();
     }
 
-    /** Returns the aspects of the pod template, by name. */
-    public Map<String, String> aspects() {
+    /**
+     * Returns these objects with the released pod template in place of the wanted one, and with what that template needs.
+     *
+     * @param password of the super user; empty if there is none
+     */
+    public Manifests holding(ObjectNames names, ReleasedTemplate released, Optional<String> password) {
+        List<ObjectNode> held = new ArrayList<>();
+        boolean hasFiles = objects.stream()
+                .anyMatch(object -> object.getMetadata().getName().equals(released.configMap()));
+        if (!hasFiles && !released.files().isEmpty()) {
+            held.add(tree(config(names, released.configMap(), released.files())));
+        }
+        password.ifPresent(key -> held.add(tree(new ConfigMapBuilder()
+                .withMetadata(metadata(names, names.releasedTemplate(), "config"))
+                .withData(released.signed(key))
+                .build())));
+        ObjectNode set = tree(statefulSet());
+        set.withObject("/metadata/annotations").remove(APPLIED);
+        set.withObject("/spec").set("template", released.template());
+        set.withObject("/spec").set("volumeClaimTemplates", released.claims());
+        held.add(set);
+        return new Manifests(Stream.concat(
+                        objects.stream().filter(object -> !(object instanceof StatefulSet)),
+                        held.stream().map(Manifests::sealed).map(Manifests::bound))
+                .toList());
+    }
+
+    public StatefulSet statefulSet() {
         return objects.stream()
                 .filter(StatefulSet.class::isInstance)
                 .map(StatefulSet.class::cast)
-                .map(set -> Aspects.of(set.getSpec().getTemplate().getMetadata().getAnnotations()))
                 .findFirst()
                 .orElseThrow();
     }
 
-    private static ConfigMap config(ObjectNames names, ServerFiles files) {
+    /** Returns the aspects of the pod template, by name. */
+    public Map<String, String> aspects() {
+        return Aspects.of(statefulSet().getSpec().getTemplate().getMetadata().getAnnotations());
+    }
+
+    private static ConfigMap config(ObjectNames names, String name, Map<String, String> files) {
         return new ConfigMapBuilder()
-                .withMetadata(metadata(names, names.configMap(files.digest()), "config"))
+                .withMetadata(metadata(names, name, "config"))
                 .withImmutable(true)
-                .withData(files.texts())
+                .withData(files)
                 .build();
     }
 

@@ -104,6 +104,11 @@ public record ObjectNames(EnsembleId id, Optional<AdoptSpec> adopted, SortedMap<
         return id.name() + "-config-";
     }
 
+    /** The ConfigMap with a copy of the released pod template. It has the prefix of those that are deleted when nothing needs them. */
+    public String releasedTemplate() {
+        return configMapPrefix() + "released";
+    }
+
     /** The ConfigMap with the rollout history. No digest of a content is "history", so it is none of those above. */
     public String history() {
         return id.name() + "-history";

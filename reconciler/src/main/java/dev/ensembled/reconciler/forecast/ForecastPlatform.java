@@ -9,12 +9,15 @@ import dev.ensembled.reconciler.observed.ObjectState;
 import dev.ensembled.reconciler.observed.ObjectState.State;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Revision;
+import dev.ensembled.reconciler.observed.Revisions;
+import dev.ensembled.reconciler.observed.Revisions.Unreleased;
 import dev.ensembled.reconciler.rollout.ReplicaCount;
 import dev.ensembled.reconciler.rollout.Step;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** The platform of a forecast: each step succeeds, and has taken full effect when the ensemble is observed again. */
@@ -36,10 +39,19 @@ final class ForecastPlatform implements Platform, SanityTest {
         Observed now = observed.withStatus(status);
         int replicas = ReplicaCount.wanted(desired, now.members(), status, now.remains(), now.volumes());
         WantedRevision revision = WantedRevision.of(desired, now, wanted);
-        boolean differs = replicas > now.replicas().count() || revision.isNext();
-        observed = differs
-                ? now.withObjects(withStatefulSet(State.OUTDATED, now.objects()))
-                : revision.logHasLeft() ? now.withObjects(withStatefulSet(State.LAGGING, now.objects())) : now;
+        if (replicas > now.replicas().count()) {
+            now = now.withObjects(withStatefulSet(State.OUTDATED, now.objects()));
+        } else if (revision.logHasLeft()) {
+            now = now.withObjects(withStatefulSet(State.LAGGING, now.objects()));
+        }
+        observed = revision.isNext()
+                        && now.revisions().unreleased().isEmpty()
+                        && !now.objects().isEmpty()
+                ? now.withRevisions(new Revisions(
+                        now.target(),
+                        Optional.of(new Unreleased(revision.now(), withStatefulSet(State.OUTDATED, now.objects()))),
+                        Optional.empty()))
+                : now;
         return observed;
     }
 

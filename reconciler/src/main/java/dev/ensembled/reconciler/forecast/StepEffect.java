@@ -11,6 +11,8 @@ import dev.ensembled.reconciler.observed.ObjectState.State;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Observed.Replicas;
 import dev.ensembled.reconciler.observed.Revision;
+import dev.ensembled.reconciler.observed.Revisions;
+import dev.ensembled.reconciler.observed.Revisions.Unreleased;
 import dev.ensembled.reconciler.observed.Server;
 import dev.ensembled.reconciler.observed.Volume;
 import dev.ensembled.reconciler.observed.Volume.Origin;
@@ -38,23 +40,54 @@ record StepEffect(Observed observed, Desired desired, Revision wanted, Instant n
     @Override
     public Observed visit(Step.Apply step) {
         int replicas = Math.max(step.replicas(), observed.replicas().count());
-        Revision target = WantedRevision.of(desired, observed, wanted).now();
+        Optional<Unreleased> unreleased = observed.revisions().unreleased();
+        boolean holds = unreleased.isPresent() && !step.releases();
+        Revision target = observed.target()
+                .filter(present -> holds)
+                .orElseGet(() -> WantedRevision.of(desired, observed, wanted).now());
+        List<ObjectState> objects =
+                unreleased.filter(pending -> !holds).map(Unreleased::objects).orElse(observed.objects());
         List<Member> members = new ArrayList<>(observed.members());
         for (int place = 0; place < replicas; place++) {
             createInstance(members, desired.firstId() + place, target);
         }
-        Observed applied = observed.withObjects(applied(step.objects()))
-                .withTarget(Optional.of(target))
+        Observed applied = observed.withObjects(applied(objects, step, !holds))
+                .withRevisions(new Revisions(
+                        Optional.of(target),
+                        unreleased.filter(pending -> holds).map(pending -> afterOthers(pending, step)),
+                        Optional.empty()))
                 .withReplicas(new Replicas(replicas, observed.replicas().version()));
         return applied.withMembers(members);
     }
 
-    private List<ObjectState> applied(List<ObjectState> objects) {
-        boolean claimsGrow = observed.volumes().stream()
-                .anyMatch(volume -> isKept(volume) && volume.requestedBytes() < bytes(volume));
-        return observed.objects().stream()
+    /** The release no longer has to apply what this step has applied, except for the pod template. */
+    private Unreleased afterOthers(Unreleased pending, Step.Apply step) {
+        List<String> applied = step.objects().stream().map(ObjectState::label).toList();
+        return new Unreleased(
+                pending.revision(),
+                pending.objects().stream()
+                        .filter(object -> object.isWorkload() || !applied.contains(object.label()))
+                        .toList());
+    }
+
+    @Override
+    public Observed visit(Step.Withdraw step) {
+        List<ObjectState> objects = observed.objects().stream()
+                .map(object -> object.isWorkload() ? inState(object, State.OUTDATED) : object)
+                .toList();
+        Unreleased pending = observed.revisions()
+                .unreleased()
+                .orElseGet(() -> new Unreleased(observed.target().orElse(wanted), objects));
+        return observed.withRevisions(new Revisions(Optional.of(step.to()), Optional.of(pending), Optional.empty()));
+    }
+
+    private List<ObjectState> applied(List<ObjectState> objects, Step.Apply step, boolean isReleased) {
+        boolean claimsGrow = isReleased
+                && observed.volumes().stream()
+                        .anyMatch(volume -> isKept(volume) && volume.requestedBytes() < bytes(volume));
+        return objects.stream()
                 .filter(object -> object.state() != State.SURPLUS)
-                .map(object -> objects.contains(object)
+                .map(object -> step.objects().contains(object)
                         ? inState(object, claimsGrow && isStatefulSet(object) ? State.LAGGING : State.CURRENT)
                         : object)
                 .toList();
@@ -160,8 +193,8 @@ record StepEffect(Observed observed, Desired desired, Revision wanted, Instant n
                         .filter(this::isKept)
                         .map(volume -> volume.from(Origin.FORMER))
                         .toList());
-        return recreated.withTarget(
-                Optional.of(WantedRevision.of(desired, recreated, wanted).now()));
+        return recreated.withRevisions(Revisions.released(
+                Optional.of(WantedRevision.of(desired, recreated, wanted).now())));
     }
 
     @Override

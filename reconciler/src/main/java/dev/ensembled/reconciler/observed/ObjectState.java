@@ -46,6 +46,19 @@ public record ObjectState(
         DRIFT_CONFLICT
     }
 
+    /** Whether the object has to be applied, or deleted. */
+    public boolean isPending() {
+        return switch (state) {
+            case MISSING, OUTDATED, DRIFTED, SURPLUS -> true;
+            case CURRENT, LAGGING, DRIFT_CONFLICT -> false;
+        };
+    }
+
+    /** Whether this is the object that has the pod template and the number of replicas. */
+    public boolean isWorkload() {
+        return kind.equals("StatefulSet") || kind.equals("Configuration");
+    }
+
     /** {@code Kind/name}. */
     public String label() {
         return kind + "/" + name;

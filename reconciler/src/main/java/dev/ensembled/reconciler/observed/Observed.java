@@ -12,8 +12,7 @@ import java.util.function.Consumer;
  * One observation of an ensemble.
  *
  * @param objects the state of each wanted object, in the order in which they are applied
- * @param target the revision that a new instance gets; empty while the platform has not computed it for what was
- *     applied last
+ * @param revisions of the pod template
  * @param members every member that should exist or exists, by id
  * @param budgets every disruption budget that covers a member
  * @param replicas how many replicas the platform keeps now
@@ -22,11 +21,12 @@ import java.util.function.Consumer;
  * @param certificates with which the servers identify themselves
  * @param refusedUsers why servers keep the users that they have although the Secret with them changed, and what to do; empty if they do not
  * @param backups the backups, and what goes on with them
+ * @param rejections of the spec and of steps
  * @param status the last reported status, which is the only memory between two observations
  */
 public record Observed(
         List<ObjectState> objects,
-        Optional<Revision> target,
+        Revisions revisions,
         List<Member> members,
         List<Budget> budgets,
         Replicas replicas,
@@ -35,6 +35,7 @@ public record Observed(
         List<CertificateInUse> certificates,
         String refusedUsers,
         Backups backups,
+        Rejections rejections,
         EnsembleStatus status) {
     public Observed {
         objects = List.copyOf(objects);
@@ -44,10 +45,10 @@ public record Observed(
         certificates = List.copyOf(certificates);
     }
 
-    /** Creates the observation of a platform, which does not know of backups. */
+    /** Creates the observation of a platform, which knows neither backups nor rejections. */
     public Observed(
             List<ObjectState> objects,
-            Optional<Revision> target,
+            Revisions revisions,
             List<Member> members,
             List<Budget> budgets,
             Replicas replicas,
@@ -58,7 +59,7 @@ public record Observed(
             EnsembleStatus status) {
         this(
                 objects,
-                target,
+                revisions,
                 members,
                 budgets,
                 replicas,
@@ -67,10 +68,11 @@ public record Observed(
                 certificates,
                 refusedUsers,
                 Backups.UNKNOWN,
+                Rejections.NONE,
                 status);
     }
 
-    /** Creates an observation of an ensemble without certificates. */
+    /** Creates an observation of an ensemble without certificates, whose pod template is released. */
     public Observed(
             List<ObjectState> objects,
             Optional<Revision> target,
@@ -80,7 +82,7 @@ public record Observed(
             boolean remains,
             List<Volume> volumes,
             EnsembleStatus status) {
-        this(objects, target, members, budgets, replicas, remains, volumes, List.of(), "", Backups.UNKNOWN, status);
+        this(objects, Revisions.released(target), members, budgets, replicas, remains, volumes, List.of(), "", status);
     }
 
     /** The observation of an ensemble that could not be observed yet; nothing may be decided by it. */
@@ -103,9 +105,19 @@ public record Observed(
         return with(copy -> copy.objects = changed);
     }
 
-    /** Returns this observation with this revision for new instances. */
-    public Observed withTarget(Optional<Revision> changed) {
-        return with(copy -> copy.target = changed);
+    /** The revision that a new instance gets; empty while the platform has not computed it. */
+    public Optional<Revision> target() {
+        return revisions.target();
+    }
+
+    /** Returns this observation with these revisions. */
+    public Observed withRevisions(Revisions changed) {
+        return with(copy -> copy.revisions = changed);
+    }
+
+    /** Returns this observation with these rejections. */
+    public Observed withRejections(Rejections changed) {
+        return with(copy -> copy.rejections = changed);
     }
 
     /** Returns this observation with these members. */
@@ -143,7 +155,7 @@ public record Observed(
         change.accept(copy);
         return new Observed(
                 copy.objects,
-                copy.target,
+                copy.revisions,
                 copy.members,
                 copy.budgets,
                 copy.replicas,
@@ -152,13 +164,14 @@ public record Observed(
                 copy.certificates,
                 copy.refusedUsers,
                 copy.backups,
+                copy.rejections,
                 copy.status);
     }
 
     /** The components, while some of them are replaced. */
     private final class Copy {
         private List<ObjectState> objects = Observed.this.objects;
-        private Optional<Revision> target = Observed.this.target;
+        private Revisions revisions = Observed.this.revisions;
         private List<Member> members = Observed.this.members;
         private List<Budget> budgets = Observed.this.budgets;
         private Replicas replicas = Observed.this.replicas;
@@ -167,6 +180,7 @@ public record Observed(
         private List<CertificateInUse> certificates = Observed.this.certificates;
         private String refusedUsers = Observed.this.refusedUsers;
         private Backups backups = Observed.this.backups;
+        private Rejections rejections = Observed.this.rejections;
         private EnsembleStatus status = Observed.this.status;
     }
 

@@ -5,7 +5,6 @@ import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.observed.ObjectState;
-import dev.ensembled.reconciler.observed.ObjectState.State;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Revision;
 import java.util.ArrayList;
@@ -28,8 +27,6 @@ public record Plan(List<ObjectState> objects, List<OutdatedMember> restarts) {
     /** The order in which members are restarted: a smaller cost of its absence for the ensemble comes first. */
     public static final Comparator<Member> BY_COST =
             Comparator.comparingInt(Plan::cost).thenComparingInt(Member::id);
-
-    private static final Set<State> TO_APPLY = Set.of(State.MISSING, State.OUTDATED, State.DRIFTED, State.SURPLUS);
 
     public Plan {
         objects = List.copyOf(objects);
@@ -57,9 +54,8 @@ public record Plan(List<ObjectState> objects, List<OutdatedMember> restarts) {
      * member can be removed.
      */
     public static Plan of(Desired desired, Observed observed) {
-        List<ObjectState> objects = observed.objects().stream()
-                .filter(object -> TO_APPLY.contains(object.state()))
-                .toList();
+        List<ObjectState> objects =
+                observed.objects().stream().filter(ObjectState::isPending).toList();
         List<OutdatedMember> outdated = outdated(desired, observed);
         Set<Integer> leaving = outdated.stream().anyMatch(one -> one.isAdopted() || one.leadsWithOtherCredentials())
                 ? membersOf(observed)
@@ -73,7 +69,7 @@ public record Plan(List<ObjectState> objects, List<OutdatedMember> restarts) {
 
     /** Returns every outdated member, including members that are being removed, in the same order. */
     public static List<OutdatedMember> outdated(Desired desired, Observed observed) {
-        return observed.target().stream()
+        return observed.revisions().wanted().stream()
                 .flatMap(target -> observed.members().stream()
                         .flatMap(member -> outdated(desired, observed, member, target).stream()))
                 .sorted(Comparator.comparing(OutdatedMember::member, BY_COST))
@@ -102,6 +98,10 @@ public record Plan(List<ObjectState> objects, List<OutdatedMember> restarts) {
     private static Optional<OutdatedMember> outdated(
             Desired desired, Observed observed, Member member, Revision target) {
         return member.instance().flatMap(instance -> {
+            boolean isReleased = observed.revisions().unreleased().isEmpty();
+            if (!isReleased && instance.aspects().equals(target.aspects())) {
+                return Optional.empty();
+            }
             List<RestartReason> reasons = instance.revision().equals(target.id())
                     ? reasonsAtTarget(desired, observed, member, instance)
                     : reasons(instance, target);

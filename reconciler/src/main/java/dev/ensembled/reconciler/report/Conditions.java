@@ -5,6 +5,9 @@ import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.rollout.Decision;
+import dev.ensembled.reconciler.rollout.Rejection;
+import dev.ensembled.reconciler.rollout.Release;
+import dev.ensembled.reconciler.rollout.Situation;
 import dev.ensembled.reconciler.spec.model.Backup;
 import dev.ensembled.reconciler.spec.model.BackupSpec;
 import dev.ensembled.reconciler.spec.model.BackupStatus;
@@ -24,12 +27,15 @@ import java.util.stream.Stream;
  * a step is taken or a gate is closed, Stalled when a person must act. Available is independent of these: whether
  * clients are served at the moment. RemovalPending is there only while a removal waits for a confirmation, and
  * CertificateExpiring only while a certificate has to be renewed, VolumeFilling only while a volume is almost full, and BackupFailing
- * only while there is no backup that should be there.
+ * only while there is no backup that should be there. ChangeRejected and ReleasePending are there while a change is blocked,
+ * whatever is repaired meanwhile.
  */
 final class Conditions {
     static final String CERTIFICATE_EXPIRING = "CertificateExpiring";
     static final String VOLUME_FILLING = "VolumeFilling";
     static final String BACKUP_FAILING = "BackupFailing";
+    static final String CHANGE_REJECTED = "ChangeRejected";
+
     private static final int ALMOST_FULL_PERCENT = 95;
 
     private final List<Condition> before;
@@ -48,13 +54,19 @@ final class Conditions {
      * @param schedule of the backups; empty if there are none
      */
     List<Condition> of(
-            Observed observed,
+            Situation situation,
             Decision decision,
             Optional<SourceStatus> source,
             Optional<BackupSpec> schedule,
             BackupStatus backups) {
-        List<Condition> conditions = new ArrayList<>(progress(decision.accept(TEXT)));
+        Observed observed = situation.observed();
+        Optional<Text> rejected = Rejection.stalling(situation).map(rejection -> rejection.accept(TEXT));
+        Text text = decision.accept(TEXT);
+        List<Condition> conditions =
+                new ArrayList<>(progress(rejected.map(text::beside).orElse(text)));
         conditions.add(available(observed));
+        rejected.ifPresent(why -> conditions.add(condition(CHANGE_REJECTED, true, why.reason(), why.message())));
+        releasePending(situation).ifPresent(conditions::add);
         source.filter(one -> one.removal() != null)
                 .map(one -> condition("RemovalPending", true, "ConfirmationRequired", one.message()))
                 .ifPresent(conditions::add);
@@ -90,6 +102,27 @@ final class Conditions {
                 condition("Ready", text.progress() == Progress.READY, reason, message),
                 condition("Reconciling", text.progress() == Progress.RECONCILING, reason, message),
                 condition("Stalled", stalled, stalled ? reason : "NotStalled", stalled ? message : ""));
+    }
+
+    /** Another push begins the condition anew. */
+    private Optional<Condition> releasePending(Situation situation) {
+        return Release.heldBy(situation).map(gate -> {
+            String revision =
+                    Release.digest(situation.observed().revisions().wanted().orElseThrow());
+            String since = before.stream()
+                    .filter(last -> last.type().equals(Release.PENDING)
+                            && last.message().contains(revision))
+                    .map(Condition::lastTransitionTime)
+                    .findFirst()
+                    .orElse(now);
+            return new Condition(
+                    Release.PENDING,
+                    "True",
+                    gate.accept(TEXT).reason(),
+                    "the pod template " + revision + " is not released, so no pod gets it: " + gate.reason(),
+                    since,
+                    generation);
+        });
     }
 
     /** The reason changes when the first certificate expires. */
@@ -137,7 +170,9 @@ final class Conditions {
                     BACKUP_FAILING,
                     true,
                     "Overdue",
-                    since + ": " + failed.orElse("backups are made only while all members are ready")));
+                    since + ": "
+                            + failed.orElse(
+                                    "a backup needs a leader with a quorum, and waits while a server restarts")));
         }
         return failed.map(message -> condition(BACKUP_FAILING, true, "Failed", message));
     }
@@ -200,7 +235,17 @@ final class Conditions {
     }
 
     /** The reason and the message of a decision. */
-    private record Text(Progress progress, String reason, String message) {}
+    private record Text(Progress progress, String reason, String message) {
+        /** A rejection stalls the ensemble, whatever else is done meanwhile. */
+        Text beside(Text rejection) {
+            return equals(rejection)
+                    ? this
+                    : new Text(
+                            Progress.STALLED,
+                            progress == Progress.STALLED ? reason : rejection.reason(),
+                            rejection.message() + ". Meanwhile: " + message);
+        }
+    }
 
     private static final Decision.Visitor<Text> TEXT = new Decision.Visitor<>() {
         @Override
@@ -227,7 +272,7 @@ final class Conditions {
 
         @Override
         public Text visit(Decision.Refused refused) {
-            return new Text(Progress.STALLED, "Refused", refused.reason());
+            return new Text(Progress.STALLED, refused.invalid() ? "InvalidSpec" : "Refused", refused.reason());
         }
     };
 

@@ -70,6 +70,7 @@ record MemberReport(Member member, Optional<MemberStatus> last, Situation situat
         return situation
                 .observed()
                 .target()
+                .filter(target -> situation.isReleased())
                 .flatMap(target -> member.instance().filter(i -> i.revision().equals(target.id())))
                 .flatMap(instance -> EffectiveState.drift(situation.desired(), member));
     }

@@ -8,7 +8,9 @@ import dev.ensembled.reconciler.observed.Volume;
 import dev.ensembled.reconciler.observed.Volume.Origin;
 import dev.ensembled.reconciler.rollout.Decision;
 import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.Release;
 import dev.ensembled.reconciler.rollout.Situation;
+import dev.ensembled.reconciler.rollout.WaitsFor;
 import dev.ensembled.reconciler.spec.model.BackupStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.MemberStatus;
@@ -104,7 +106,7 @@ public final class StatusReport {
                 generation,
                 new Conditions(before.conditions(), generation, now)
                         .of(
-                                observed,
+                                situation,
                                 decision,
                                 Optional.ofNullable(source),
                                 Optional.ofNullable(desired.spec().backup()),
@@ -209,7 +211,7 @@ public final class StatusReport {
 
             @Override
             public RolloutStatus visit(Decision.Stalled stalled) {
-                return rollout(null, stalled.gate().toString(), stalled.reason(), outdated);
+                return rollout(null, stalled.gate().toString(), stalled.reason() + waitingRelease(stalled), outdated);
             }
 
             @Override
@@ -222,6 +224,15 @@ public final class StatusReport {
                 return rollout(null, Gate.REFUSED.toString(), refused.reason(), outdated);
             }
         });
+    }
+
+    /** A change that waits for a person may be the fix for a member that failed after its push. */
+    private String waitingRelease(Decision.Stalled stalled) {
+        return Release.heldBy(situation)
+                .filter(gate -> stalled.gate().toString().startsWith("member-"))
+                .filter(gate -> gate.closedGate().orElseThrow().waitsFor() == WaitsFor.PEOPLE)
+                .map(gate -> ". A pushed change is not released yet: " + gate.reason())
+                .orElse("");
     }
 
     private RolloutStatus rollout(String step, String gate, String reason, int outdated) {

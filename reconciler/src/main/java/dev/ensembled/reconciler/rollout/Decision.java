@@ -25,6 +25,11 @@ public sealed interface Decision {
         return false;
     }
 
+    /** Whether a person must act. */
+    default boolean isStalled() {
+        return false;
+    }
+
     /** What is done for each kind of decision. */
     interface Visitor<T> {
         T visit(Act decision);
@@ -77,6 +82,11 @@ public sealed interface Decision {
     /** A person must act, or push: no healthy member is restarted until then. */
     record Stalled(Gate gate, String reason) implements Decision {
         @Override
+        public boolean isStalled() {
+            return true;
+        }
+
+        @Override
         public <T> T accept(Visitor<T> visitor) {
             return visitor.visit(this);
         }
@@ -111,9 +121,20 @@ public sealed interface Decision {
     }
 
     /**
-     * The spec asks for a change that would not be safe, or that this version cannot make; the ensemble stays as it is.
+     * The spec asks for a change that would not be safe, or that this version cannot make; none of it is rolled out.
+     *
+     * @param invalid whether the spec breaks a rule of the installation
      */
-    record Refused(String reason) implements Decision {
+    record Refused(String reason, boolean invalid) implements Decision {
+        public Refused(String reason) {
+            this(reason, false);
+        }
+
+        @Override
+        public boolean isStalled() {
+            return true;
+        }
+
         @Override
         public <T> T accept(Visitor<T> visitor) {
             return visitor.visit(this);

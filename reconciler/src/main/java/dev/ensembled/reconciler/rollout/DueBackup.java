@@ -1,7 +1,6 @@
 package dev.ensembled.reconciler.rollout;
 
 import dev.ensembled.reconciler.desired.Desired;
-import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.spec.model.Backup;
 import dev.ensembled.reconciler.spec.model.BackupSpec;
@@ -12,8 +11,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * When a backup is due. It is made only while no step is, so that no member that is away has to share the leader with it; one that was
- * missed is made later.
+ * When a backup is due. It is made only while no step is, and no member is about to return, with which it would share the leader; one
+ * that was missed is made later.
  */
 public final class DueBackup {
     private static final Duration FIRST_RETRY = Duration.ofMinutes(1);
@@ -30,7 +29,7 @@ public final class DueBackup {
         BackupSpec spec = desired.spec().backup();
         Optional<BackupStatus> known = observed.backups().status();
         if (spec == null
-                || !isQuiet(observed, decision, now)
+                || !isQuiet(Situation.of(desired, observed, now), decision)
                 || known.filter(status -> status.running() == null).isEmpty()) {
             return Optional.empty();
         }
@@ -49,15 +48,18 @@ public final class DueBackup {
                 : Optional.empty();
     }
 
-    /** A change may wait for a person, for a window or for the budget of somebody else for weeks, and a backup is wanted most before it. */
-    private static boolean isQuiet(Observed observed, Decision decision, Instant now) {
-        boolean isHeld = decision.closedGate()
-                .filter(gate -> gate.waitsFor() == WaitsFor.PEOPLE || isLongHeld(gate, observed, now))
-                .isPresent();
+    /**
+     * A change may be blocked for weeks, and a backup is wanted most before it, or while a member is down: the ensemble is then one failure from an
+     * outage (docs/invariants.md, rule 13).
+     */
+    private static boolean isQuiet(Situation situation, Decision decision) {
+        boolean isHeld = decision.isStalled()
+                || decision.closedGate()
+                        .filter(gate -> gate.waitsFor() == WaitsFor.PEOPLE
+                                || isLongHeld(gate, situation.observed(), situation.now()))
+                        .isPresent();
         return decision.isDone()
-                || (isHeld
-                        && observed.leader().isPresent()
-                        && observed.members().stream().allMatch(Member::isHealthy));
+                || (isHeld && situation.observed().leader().isPresent() && !Restoration.isBegun(situation));
     }
 
     private static boolean isLongHeld(Gate gate, Observed observed, Instant now) {

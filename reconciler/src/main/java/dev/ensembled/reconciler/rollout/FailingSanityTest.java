@@ -106,6 +106,15 @@ public final class FailingSanityTest {
         return failed != null && Objects.equals(failed.member(), member.id());
     }
 
+    /** Whether more than one test has failed through the present instance of a member. */
+    static boolean keepsFailingThrough(Situation situation, Member member) {
+        FailedSanityTest failed = situation.observed().status().memory().failedSanityTest();
+        return failsThrough(situation, member)
+                && failed.since() != null
+                && tookPart(member, failed)
+                && !situation.now().isBefore(Instant.parse(failed.since()).plus(MINIMUM_FAILURE));
+    }
+
     /**
      * Whether the test kept failing through the present instance of a member, until another instance was down: a test that fails once, as because
      * of that one, proves nothing.
@@ -157,6 +166,9 @@ public final class FailingSanityTest {
 
     /** In the order of restarts: the member through which the test fails, then as planned. */
     private static Stream<OutdatedMember> suspects(Situation situation, FailedSanityTest failed) {
+        if (!situation.restartsUpdate()) {
+            return Stream.empty();
+        }
         String wanted = situation.observed().target().orElseThrow().id();
         String lastTested = situation.observed().status().memory().sanityTestedRevision();
         // This includes members that are being removed, since no member is removed before the test has passed.

@@ -40,7 +40,9 @@ final class HealthGates {
 
     static final GateCheck DRIFT = new GateCheck(Gate.DRIFT_CONFLICT, HealthGates::noDriftConflict);
 
-    static final List<GateCheck> AFTER_SANITY_TEST = List.of(new GateCheck(Gate.SETTLE, HealthGates::settled), DRIFT);
+    static final GateCheck SETTLED = new GateCheck(Gate.SETTLE, HealthGates::settled);
+
+    static final List<GateCheck> AFTER_SANITY_TEST = List.of(SETTLED, DRIFT);
 
     private HealthGates() {}
 

@@ -136,8 +136,9 @@ final class NonCommittingLeader {
     }
 
     private static boolean isOutdated(Situation situation, Member leader) {
-        return situation.plan().restarts().stream()
-                .anyMatch(outdated -> outdated.member().id() == leader.id());
+        return situation.isReleased()
+                && situation.plan().restarts().stream()
+                        .anyMatch(outdated -> outdated.member().id() == leader.id());
     }
 
     /** Whether its zxid is still that of the reconfiguration. */

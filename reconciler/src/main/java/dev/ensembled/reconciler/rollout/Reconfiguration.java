@@ -56,6 +56,25 @@ final class Reconfiguration {
     }
 
     /**
+     * Returns the step by which a learner joins; empty if there is none, or if something else has to come first. It does not wait for restarts that
+     * are not released.
+     */
+    static Optional<Decision> join(Situation situation) {
+        Optional<Member> leader = situation.observed().leader();
+        Optional<Membership> committed = situation.membership();
+        boolean waits =
+                situation.plan().hasServersOfFormerOwner() || (situation.isReleased() && restartsComeFirst(situation));
+        if (leader.isEmpty() || committed.isEmpty() || waits) {
+            return Optional.empty();
+        }
+        Reconfiguration steps =
+                new Reconfiguration(situation, committed.get(), leader.get().id());
+        boolean groupsGoFirst = situation.refusal().isEmpty()
+                && steps.removeGroups().flatMap(Decision::act).isPresent();
+        return steps.join().filter(join -> join.act().isPresent() && !groupsGoFirst);
+    }
+
+    /**
      * Restarts come first unless they would wait without end: neither of two voters can be restarted, and no member can
      * be while a server that was removed from the membership and is down uses up what the budget allows. Then the
      * leader is asked, since it may know the previous password.
@@ -188,6 +207,7 @@ final class Reconfiguration {
      */
     private boolean waitsForItsRestart(int id) {
         return restartAfterHandOff(id)
+                .filter(member -> situation.isReleased())
                 .filter(member -> GateCheck.firstClosed(DisruptionGates.ofPeople(member), situation)
                         .isEmpty())
                 .isPresent();

@@ -41,7 +41,7 @@ final class ReplacementGates {
     /** Returns why an outdated member is not replaced although it does not serve; empty if its own report says it. */
     static Optional<String> explain(Situation situation, Member member) {
         return situation.plan().restarts().stream()
-                .filter(outdated -> outdated.member().id() == member.id())
+                .filter(outdated -> outdated.member().id() == member.id() && Release.wouldHelp(situation, outdated))
                 .findFirst()
                 .flatMap(outdated -> GateCheck.firstClosed(of(outdated), situation))
                 .filter(held -> held.closedGate().filter(EXPLAINED::contains).isPresent())

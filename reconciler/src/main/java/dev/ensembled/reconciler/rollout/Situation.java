@@ -3,22 +3,28 @@ package dev.ensembled.reconciler.rollout;
 import static java.util.stream.Collectors.toUnmodifiableSet;
 
 import dev.ensembled.reconciler.desired.Desired;
+import dev.ensembled.reconciler.desired.Desired.MemberSlot;
 import dev.ensembled.reconciler.desired.Digest;
 import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Membership;
+import dev.ensembled.reconciler.observed.ObjectState;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Server;
 import dev.ensembled.reconciler.plan.Plan;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * All the input of a decision, with what is derived from it.
  *
+ * @param desired while the spec is refused, with the members that the ensemble has
+ * @param refusal why nothing of the spec is rolled out; empty if it is acceptable
  * @param members the membership by which the ensemble is judged: the committed one as servers report it or as it was
  *     reported last, or else all servers that may be members; before the bootstrap, the bootstrap members
  * @param replicas how many replicas should exist now
@@ -31,6 +37,7 @@ public record Situation(
         Observed observed,
         Plan plan,
         Instant now,
+        Optional<Decision> refusal,
         Membership members,
         int replicas,
         List<Member> counted,
@@ -42,6 +49,38 @@ public record Situation(
     }
 
     static Situation of(Desired desired, Observed observed, Plan plan, Instant now) {
+        Situation asked = of(desired, observed, plan, now, Optional.empty());
+        Optional<Decision> refusal = Rejection.ofSpec(asked);
+        if (refusal.isEmpty()) {
+            return asked;
+        }
+        Desired running = asItRuns(desired, observed);
+        return of(running, observed, Plan.of(running, observed), now, refusal);
+    }
+
+    /**
+     * Returns the members that a refused spec does not change: one for each replica. A member that lost its data is missing in the committed
+     * membership. It was a voter if a voter follows it, or if the others are an even number.
+     */
+    private static Desired asItRuns(Desired desired, Observed observed) {
+        return Bootstrap.committed(observed.members(), observed.status())
+                .map(committed -> {
+                    int replicas = Math.max(observed.replicas().count(), desired.replicasUpTo(committed.highest()));
+                    int lastVoter = Collections.max(committed.voters());
+                    int last = desired.replicasUpTo(lastVoter) % 2 == 0 && !committed.has(lastVoter + 1)
+                            ? lastVoter + 1
+                            : lastVoter;
+                    return replicas == desired.members().size()
+                            ? desired
+                            : desired.with(IntStream.range(desired.firstId(), desired.firstId() + replicas)
+                                    .mapToObj(id -> new MemberSlot(id, id <= last))
+                                    .toList());
+                })
+                .orElse(desired);
+    }
+
+    private static Situation of(
+            Desired desired, Observed observed, Plan plan, Instant now, Optional<Decision> refusal) {
         Membership members = Bootstrap.isBootstrapped(observed)
                 ? Bootstrap.committed(observed.members(), observed.status())
                         .orElseGet(() -> possibleMembers(desired, observed))
@@ -52,14 +91,14 @@ public record Situation(
                 .filter(member -> members.has(member.id())
                         || (desired.wants(member.id()) && desired.replicasUpTo(member.id()) <= replicas))
                 .toList();
-        return new Situation(desired, observed, plan, now, members, replicas, counted, Set.of());
+        return new Situation(desired, observed, plan, now, refusal, members, replicas, counted, Set.of());
     }
 
     /** Returns this situation with these gates open too. */
     Situation ignoring(Set<Gate> gates) {
         Set<Gate> open = new HashSet<>(ignoredGates);
         open.addAll(gates);
-        return new Situation(desired, observed, plan, now, members, replicas, counted, Set.copyOf(open));
+        return new Situation(desired, observed, plan, now, refusal, members, replicas, counted, Set.copyOf(open));
     }
 
     /** Where no server reports the membership, each server that is wanted or has an instance may be a member. */
@@ -74,6 +113,28 @@ public record Situation(
     /** How many members may be unavailable at once by the committed membership. */
     int tolerated() {
         return ToleratedDisruptions.of(desired, observed.members(), observed.status());
+    }
+
+    /** Returns the step that applies these objects; empty if there are none. */
+    Optional<Decision> applying(List<ObjectState> objects, boolean releases, String reason) {
+        return objects.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Decision.Act(new Step.Apply(objects, replicas, tolerated(), releases), reason));
+    }
+
+    /** Whether the pod template is what the spec asks for. */
+    public boolean isReleased() {
+        return observed.revisions().unreleased().isEmpty();
+    }
+
+    /** Whether a member that is restarted now comes back on the wanted revision. */
+    boolean restartsUpdate() {
+        return isReleased() && observed.target().isPresent();
+    }
+
+    /** Whether this is the last revision at which the whole ensemble passed the sanity test. */
+    boolean isTested(String revision) {
+        return revision.equals(observed.status().memory().sanityTestedRevision());
     }
 
     /** What pauses the rollout, as a clause; empty if it is not paused. */

@@ -11,6 +11,7 @@ import dev.ensembled.reconciler.observed.ObjectState.State;
 import dev.ensembled.reconciler.observed.ObjectVersion;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Observed.Replicas;
+import dev.ensembled.reconciler.observed.Revision;
 import dev.ensembled.reconciler.observed.Volume;
 import dev.ensembled.reconciler.plan.RestartReason;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
@@ -32,6 +33,11 @@ public sealed interface Step {
 
     /** Describes for people what is done, and to what. */
     String describe();
+
+    /** Tells this step from others, when it is decided again after a rejection. */
+    default String key() {
+        return describe();
+    }
 
     /** The id of the member that the step is about; empty if it is about several members or none. */
     default Optional<Integer> affectedMember() {
@@ -104,6 +110,8 @@ public sealed interface Step {
     interface PlatformVisitor<T, X extends Exception> {
         T visit(Apply step) throws X;
 
+        T visit(Withdraw step) throws X;
+
         T visit(PermitStart step) throws X;
 
         T visit(Reconfigure step) throws X;
@@ -134,12 +142,14 @@ public sealed interface Step {
     }
 
     /**
-     * Apply these objects, and delete those of them that are surplus. Stops no server.
+     * Apply these objects, and delete those of them that are surplus. Stops no server. An object that is rejected keeps only those from
+     * being applied that need it.
      *
      * @param replicas the minimum number of replicas, from member 1 on; replicas that exist are kept
      * @param tolerated how many members may be unavailable at once by the committed membership
+     * @param releases whether the pod template becomes what the spec asks for (rule 14); otherwise an existing one stays as it is
      */
-    record Apply(List<ObjectState> objects, int replicas, int tolerated) implements OfPlatform {
+    record Apply(List<ObjectState> objects, int replicas, int tolerated, boolean releases) implements OfPlatform {
         public Apply {
             objects = List.copyOf(objects);
         }
@@ -169,12 +179,40 @@ public sealed interface Step {
                     .collect(joining("; "));
         }
 
+        /** A StatefulSet that is rejected for its new pod template can still be written with the present one. */
+        @Override
+        public String key() {
+            return releases ? describe() + ", with the pod template" : describe();
+        }
+
         private Optional<String> labels(String verb, boolean surplus) {
             return objects.stream()
                     .filter(object -> (object.state() == State.SURPLUS) == surplus)
                     .map(ObjectState::label)
                     .reduce((all, label) -> all + ", " + label)
                     .map(verb::concat);
+        }
+    }
+
+    /**
+     * Return the pod template to a former revision, so that an instance that is lost comes back on that one (rule 14). Stops no server.
+     *
+     * @param observed the version in which the object with the pod template was observed
+     */
+    record Withdraw(Revision to, ObjectVersion observed) implements OfPlatform {
+        @Override
+        public <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X {
+            return visitor.visit(this);
+        }
+
+        @Override
+        public StepKind kind() {
+            return StepKind.WithdrawingRevision;
+        }
+
+        @Override
+        public String describe() {
+            return "return the pod template to the tested revision " + to.id();
         }
     }
 

@@ -9,6 +9,7 @@ import java.util.Optional;
 public enum StepKind {
     /** Each applied object has an event of its own. */
     ApplyingObjects("", Disruption.NONE),
+    WithdrawingRevision("WithdrewRevision", Disruption.NONE),
     Bootstrapping("Bootstrapping", Disruption.POSSIBLE),
     PermittingStart("PermittedStart", Disruption.POSSIBLE),
     ReconfiguringMembership("Reconfigured", Disruption.POSSIBLE),

@@ -239,7 +239,7 @@ final class UnavailableMember {
 
     private boolean isOutdated() {
         return situation.plan().restarts().stream()
-                .anyMatch(outdated -> outdated.member().id() == member.id());
+                .anyMatch(outdated -> outdated.member().id() == member.id() && Release.wouldHelp(situation, outdated));
     }
 
     /** The gate that names what a person has to repair. */

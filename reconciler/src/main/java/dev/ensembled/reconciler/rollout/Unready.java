@@ -23,7 +23,7 @@ final class Unready {
      */
     static Optional<Decision> next(Situation situation) {
         // In a pause, the stall itself reports that the rollout is paused.
-        if (situation.pause().isPresent()) {
+        if (situation.pause().isPresent() || !situation.restartsUpdate()) {
             return Optional.empty();
         }
         return situation.plan().restarts().stream()

@@ -99,7 +99,10 @@ public final class Upgrade {
     static Optional<Decision> backup(Situation situation) {
         String wanted = situation.desired().spec().version();
         boolean alreadyStarted = upgraded(situation, wanted).findAny().isPresent();
-        if (alreadyStarted || situation.plan().restarts().isEmpty()) {
+        // While no server answers, only the status tells whether this is an upgrade.
+        boolean ranAlready = situation.serving().isEmpty()
+                && wanted.equals(situation.observed().status().memory().version());
+        if (alreadyStarted || ranAlready || situation.plan().restarts().isEmpty()) {
             return Optional.empty();
         }
         boolean hasBackups = situation.desired().spec().backup() != null

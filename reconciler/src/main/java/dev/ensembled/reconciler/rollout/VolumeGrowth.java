@@ -2,6 +2,7 @@ package dev.ensembled.reconciler.rollout;
 
 import static java.util.stream.Collectors.joining;
 
+import dev.ensembled.reconciler.desired.LogVolume;
 import dev.ensembled.reconciler.observed.Backups.Filling;
 import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.ObjectState.State;
@@ -93,9 +94,27 @@ final class VolumeGrowth {
     static Optional<Decision> finish(Situation situation) {
         List<Growing> growing = growing(situation);
         if (growing.isEmpty()) {
-            return recreate(situation, "no volume is growing");
+            return recreate(situation, "no volume is growing")
+                    .map(step -> movesLog(situation)
+                            ? Release.heldByPeople(situation, situation.counted())
+                                    .orElse(step)
+                            : step);
         }
-        return situation.plan().restarts().isEmpty() ? Optional.of(held(situation, growing)) : Optional.empty();
+        return situation.plan().restarts().isEmpty()
+                ? Rejection.any(situation).or(() -> Optional.of(held(situation, growing)))
+                : Optional.empty();
+    }
+
+    /** The pod template changes with the claim templates when the transaction log gets its own volume, or gives it up: that is a release. */
+    private static boolean movesLog(Situation situation) {
+        boolean hasLog = situation.observed().volumes().stream().anyMatch(Volume::isOfLog);
+        return situation.desired().spec().storage().log() == null
+                ? situation
+                        .observed()
+                        .target()
+                        .filter(target -> LogVolume.hasLeft(target.aspects()))
+                        .isPresent()
+                : !hasLog;
     }
 
     /** If one restart did not make a volume grow, further restarts would not either. */

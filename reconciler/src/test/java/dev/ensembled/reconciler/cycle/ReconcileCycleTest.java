@@ -7,11 +7,13 @@ import dev.ensembled.reconciler.Scene;
 import dev.ensembled.reconciler.SetClock;
 import dev.ensembled.reconciler.cycle.ReconcileCycle.Result;
 import dev.ensembled.reconciler.history.History;
+import dev.ensembled.reconciler.observed.Instance.Disk;
 import dev.ensembled.reconciler.observed.Instance.Problem;
 import dev.ensembled.reconciler.observed.ObjectState.State;
 import dev.ensembled.reconciler.report.EnsembleEvent;
 import dev.ensembled.reconciler.rollout.Decision;
 import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.StepKind;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
 import dev.ensembled.reconciler.spec.model.FieldChange;
@@ -402,8 +404,45 @@ class ReconcileCycleTest {
     }
 
     @Test
+    void rejectedStepStallsTheEnsembleAndGivesWayToARepair() {
+        // Given a change that the API server rejects, and a member that has lost its disk
+        world.showing(Scene.of(3)
+                .object("Service", State.OUTDATED)
+                .member(2)
+                .refusing(Disk.BLANK)
+                .scene());
+        world.outcome = new Outcome.Blocked(Gate.REFUSED_BY_API, "no such port");
+        run();
+        world.outcome = new Outcome.Applied();
+
+        // When the next cycle runs, then it repairs, and the status has both facts
+        assertThat(run().attempt().orElseThrow().step().kind()).isEqualTo(StepKind.ReconfiguringMembership);
+        assertThat(world.status.isTrue("ChangeRejected")).isTrue();
+        assertThat(world.status.condition("Stalled").orElseThrow().message())
+                .contains("no such port", "member 2 has a blank disk");
+
+        // When the step is accepted at its next attempt, then the stall ends
+        later(Duration.ofSeconds(2));
+        assertThat(run().attempt().orElseThrow().step().describe()).isEqualTo("apply Service/kafka");
+        assertThat(world.status.isTrue("Stalled")).isFalse();
+        assertThat(world.status.condition("ChangeRejected")).isEmpty();
+    }
+
+    @Test
+    void rejectionIsForgottenWhenItsStepIsNoLongerWanted() {
+        world.showing(Scene.of(3).object("Service", State.OUTDATED));
+        world.outcome = new Outcome.Blocked(Gate.REFUSED_BY_API, "no such port");
+        assertThat(run().stalled()).isTrue();
+
+        world.cached = Scene.of(3);
+        later(Duration.ofSeconds(2));
+
+        assertThat(run().status().isTrue("Ready")).isTrue();
+    }
+
+    @Test
     void specThatThePlatformRefusesIsNotActedOn() {
-        world.showing(Scene.of(3).wanting("new").object("Service", State.DRIFTED));
+        world.showing(Scene.of(3).wanting("new").object("Service", State.OUTDATED));
         world.refusedByPlatform = Optional.of("no volumes here");
 
         assertThat(run().decision()).isEqualTo(new Decision.Refused("no volumes here"));

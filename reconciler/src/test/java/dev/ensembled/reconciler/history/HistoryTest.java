@@ -126,7 +126,7 @@ class HistoryTest {
     @Test
     void anyOtherStepHasEndedWhenItWasTaken() {
         Step apply = new Step.Apply(
-                List.of(new ObjectState("Service", "kafka", ObjectState.State.DRIFTED, List.of(), "")), 3, 1);
+                List.of(new ObjectState("Service", "kafka", ObjectState.State.DRIFTED, List.of(), "")), 3, 1, true);
         taken(Scene.of(3), apply);
 
         assertThat(steps()).singleElement().satisfies(step -> {
@@ -141,7 +141,7 @@ class HistoryTest {
 
     @Test
     void onlyTheLastBackupIsRecorded() {
-        taken(Scene.of(3), new Step.Apply(List.of(), 3, 1));
+        taken(Scene.of(3), new Step.Apply(List.of(), 3, 1, true));
         for (int day = 0; day < 3; day++) {
             seconds(86_400);
             taken(Scene.of(3), new Step.BackUp(Optional.empty(), Optional.empty()));
@@ -217,7 +217,7 @@ class HistoryTest {
         done(Scene.of(3).member(2).uid("other").scene());
         assertThat(history).isSameAs(done);
 
-        taken(Scene.of(3), new Step.Apply(List.of(), 3, 1));
+        taken(Scene.of(3), new Step.Apply(List.of(), 3, 1, true));
         seconds(10);
         done(Scene.of(3).member(2).uid("other").scene());
 
@@ -346,7 +346,7 @@ class HistoryTest {
     @Test
     void aSingleCommitIsBoundedToo() {
         for (int step = 0; step < 500; step++) {
-            taken(Scene.of(3), new Step.Apply(List.of(), step, 1));
+            taken(Scene.of(3), new Step.Apply(List.of(), step, 1, true));
             seconds(1);
         }
 

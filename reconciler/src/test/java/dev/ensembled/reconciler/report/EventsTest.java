@@ -63,7 +63,7 @@ class EventsTest {
                 new ObjectState("Service", "kafka", State.DRIFTED, List.of("spec.ports", "spec.type"), "kubectl-edit"),
                 new ObjectState("PodDisruptionBudget", "kafka", State.DRIFTED, List.of(), ""));
 
-        assertThat(Events.ofStep(new Step.Apply(objects, 3, 1)))
+        assertThat(Events.ofStep(new Step.Apply(objects, 3, 1, true)))
                 .containsExactly(
                         new EnsembleEvent(false, "Applied", "applied ConfigMap/new"),
                         new EnsembleEvent(

@@ -85,7 +85,7 @@ class StatusReportTest {
         "P0D, false, , ",
         "P0D, true, Failed, the backup failed: no",
         "P1D, false, , ",
-        "P2D, false, Overdue, backups are made only while all members are ready",
+        "P2D, false, Overdue, a backup needs a leader with a quorum",
         "P2D, true, Overdue, no space is left",
         ", false, , ",
         ", true, Failed, no space is left"

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
 import dev.ensembled.reconciler.Scene;
+import dev.ensembled.reconciler.observed.Instance.Problem;
 import dev.ensembled.reconciler.rollout.Decision.Act;
 import dev.ensembled.reconciler.rollout.Decision.Wait;
 import dev.ensembled.reconciler.spec.model.Backup;
@@ -79,13 +80,31 @@ class DueBackupTest {
     }
 
     @Test
-    void oneIsMadeWhileAChangeWaitsForAPersonAndNotWhileAMemberIsAway() {
+    void oneIsMadeWhileAChangeWaitsForAPersonAndNotWhileAMemberReturns() {
         Scene paused = Scene.of(3).wanting("new").paused().backups(known(YESTERDAY));
 
         assertThat(due(paused)).isPresent();
-        assertThat(due(Scene.of(3).member(2).looking().scene().backups(known(YESTERDAY))))
+        assertThat(due(Scene.of(3)
+                        .member(2)
+                        .looking()
+                        .readySince(Scene.NOW)
+                        .scene()
+                        .backups(known(YESTERDAY))))
                 .isEmpty();
         assertThat(due(Scene.of(3).wanting("new").backups(known(YESTERDAY)))).isEmpty();
+    }
+
+    @Test
+    void oneIsMadeWhileAMemberStaysDownAndTheOthersAreAQuorum() {
+        Scene degraded = Scene.of(3)
+                .member(2)
+                .pending(Problem.UNSCHEDULABLE, "Unschedulable")
+                .scene()
+                .backups(known(YESTERDAY));
+
+        assertThat(due(degraded)).isPresent();
+        assertThat(due(degraded.member(3).crashed().member(1).looking().scene()))
+                .isEmpty();
     }
 
     @ParameterizedTest

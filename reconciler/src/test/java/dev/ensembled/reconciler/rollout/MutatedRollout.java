@@ -55,7 +55,7 @@ public final class MutatedRollout {
     public static Observed withStatus(Observed observed, EnsembleStatus status, boolean remains) {
         return new Observed(
                 observed.objects(),
-                observed.target(),
+                observed.revisions(),
                 observed.members(),
                 observed.budgets(),
                 observed.replicas(),
@@ -63,6 +63,8 @@ public final class MutatedRollout {
                 observed.volumes(),
                 observed.certificates(),
                 observed.refusedUsers(),
+                observed.backups(),
+                observed.rejections(),
                 status);
     }
 

@@ -44,11 +44,16 @@ class UpgradeTest {
 
     @Test
     void olderMinorVersionIsAlsoRefusedWhileNoServerServes() {
-        Scene dark = running("3.9.5", "3.8.6").ledByNobody().object("StatefulSet", State.OUTDATED);
+        Scene dark = running("3.9.5", "3.8.6")
+                .ledByNobody()
+                .places(3)
+                .wanting("old")
+                .pushed("new")
+                .memory(Memory.NOTHING.running("3.9.5"));
 
-        assertThat(decide(dark.memory(Memory.NOTHING.running("3.9.5"))))
-                .isInstanceOfSatisfying(
-                        Refused.class, refused -> assertThat(refused.reason()).startsWith("every server ran 3.9.5"));
+        assertThat(decide(dark).act()).isEmpty();
+        assertThat(Rejection.stalling(Situation.of(dark.desired(), dark.observed(), Scene.NOW)))
+                .hasValueSatisfying(refused -> assertThat(refused.reason()).startsWith("every server ran 3.9.5"));
         assertThat(decide(dark.memory(Memory.NOTHING.running("3.8.6")))).isInstanceOf(Act.class);
     }
 
@@ -74,7 +79,7 @@ class UpgradeTest {
                 "zookeeper:3.9.5@sha256:0123456789abcdef"
             })
     void imageWhoseTagNamesAnotherVersionIsRefused(String image) {
-        assertThat(decide(changingImage("zookeeper:3.9.4", image).object("StatefulSet", State.OUTDATED)))
+        assertThat(decide(changingImage("zookeeper:3.9.4", image).places(3).object("StatefulSet", State.OUTDATED)))
                 .isInstanceOfSatisfying(Refused.class, refused -> assertThat(refused.reason())
                         .contains("spec.image has the tag", "spec.version is 3.9.4"));
     }

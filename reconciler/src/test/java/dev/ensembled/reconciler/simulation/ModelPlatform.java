@@ -12,6 +12,7 @@ import dev.ensembled.reconciler.rollout.Gate;
 import dev.ensembled.reconciler.rollout.Step;
 import dev.ensembled.reconciler.simulation.check.HistoryChecker;
 import dev.ensembled.reconciler.simulation.check.Oracle;
+import dev.ensembled.reconciler.simulation.history.EventType;
 import dev.ensembled.reconciler.simulation.model.ApiSnapshot;
 import dev.ensembled.reconciler.simulation.model.ModelCluster;
 import dev.ensembled.reconciler.simulation.model.ModelMember;
@@ -83,10 +84,23 @@ final class ModelPlatform implements Platform, SanityTest {
         return next.accept(new Step.PlatformVisitor<Outcome, RuntimeException>() {
             @Override
             public Outcome visit(Step.Apply step) {
+                ModelTemplate wanted = ModelTemplate.of(desired.spec());
+                return apply(step.releases() ? wanted : cluster.api.template().orElse(wanted), step);
+            }
+
+            @Override
+            public Outcome visit(Step.Withdraw step) {
+                Optional<ModelTemplate> tested = cluster.members.stream()
+                        .map(member -> member.template)
+                        .filter(template -> template.id().equals(step.to().id()))
+                        .findFirst();
+                if (tested.isEmpty() || cluster.api.template().isEmpty()) {
+                    return new Outcome.Stale("the StatefulSet has changed");
+                }
+                cluster.trace(
+                        "ensembled returns to the pod template " + step.to().id());
                 cluster.api.apply(
-                        ModelTemplate.of(desired.spec()),
-                        Math.max(step.replicas(), cluster.api.replicas()),
-                        store.pushedSpec().bytes());
+                        tested.get(), cluster.api.replicas(), store.pushedSpec().bytes());
                 return new Outcome.Applied();
             }
 
@@ -111,6 +125,9 @@ final class ModelPlatform implements Platform, SanityTest {
             @Override
             public Outcome visit(Step.Expand step) {
                 oracle.beforeExpand(step);
+                if (cluster.api.rejects(EventType.REJECT_EXPANSION)) {
+                    return rejected("the expansion");
+                }
                 cluster.member(step.volume().member()).disk.request(step.bytes(), cluster.now() + GROWS_AFTER_MS);
                 cluster.api.changed();
                 return new Outcome.Applied();
@@ -143,6 +160,29 @@ final class ModelPlatform implements Platform, SanityTest {
                 return replace(step);
             }
         });
+    }
+
+    /** As on Kubernetes, the other objects are applied although one is rejected. */
+    private Outcome apply(ModelTemplate template, Step.Apply step) {
+        Optional<ModelTemplate> before = cluster.api.template();
+        if (before.isPresent() && !before.get().equals(template)) {
+            oracle.beforeRelease(template);
+            if (cluster.api.rejects(EventType.REJECT_TEMPLATE) && !cluster.runs(template)) {
+                return rejected("the pod template");
+            }
+            cluster.trace("ensembled writes the pod template " + template.id());
+        }
+        cluster.api.apply(
+                template,
+                Math.max(step.replicas(), cluster.api.replicas()),
+                store.pushedSpec().bytes());
+        boolean hasService =
+                step.objects().stream().anyMatch(object -> object.kind().equals("Service"));
+        return hasService && cluster.api.isServiceEdited() ? rejected("the Service") : new Outcome.Applied();
+    }
+
+    private static Outcome rejected(String what) {
+        return new Outcome.Blocked(Gate.REFUSED_BY_API, what + " is rejected");
     }
 
     private Outcome permit(Step.PermitStart step) {
@@ -189,6 +229,9 @@ final class ModelPlatform implements Platform, SanityTest {
         oracle.beforeRestart(step, plan);
         if (!member.exists || !member.uid().equals(step.instance().uid())) {
             return new Outcome.Stale("the pod has changed");
+        }
+        if (cluster.api.rejects(EventType.REJECT_EVICTION)) {
+            return new Outcome.Blocked(Gate.EVICTION_REFUSED, "the eviction is rejected");
         }
         Optional<String> refusal = cluster.api.evict(member);
         if (refusal.isPresent()) {

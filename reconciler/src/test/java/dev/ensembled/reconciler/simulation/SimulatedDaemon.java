@@ -133,11 +133,17 @@ final class SimulatedDaemon {
     private void decided(Result result) {
         Decision decision = result.decision();
         oracle.decided(decision);
+        oracle.tried(result.outcome());
         if (result.outcome().filter(Outcome::isApplied).isPresent()) {
             decision.act().ifPresent(act -> forecasts.taken(act.step()));
         }
         if (cluster.tracing() && !last.equals(Optional.of(decision))) {
             cluster.trace("ensembled decides " + decision);
+        }
+        if (result.outcome().flatMap(Outcome::rejection).isPresent()) {
+            // The next cycle follows at once, and decides what the rejection means.
+            nextCycleAt = cluster.now() + STEP_TO_CYCLE_MS;
+            return;
         }
         conclude(withOutcome(result));
         if (last.get() instanceof Decision.Act) {
@@ -145,7 +151,7 @@ final class SimulatedDaemon {
         } else if (decision instanceof Decision.Wait wait && wait.until().isPresent()) {
             long until = wait.until().get().toEpochMilli();
             nextCycleAt = Math.max(cluster.now() + 10, Math.min(until, cluster.now() + RESYNC_MS));
-        } else if (result.outcome().isPresent()) {
+        } else if (result.outcome().filter(outcome -> !outcome.isApplied()).isPresent()) {
             backOff();
             return;
         } else {

@@ -5,6 +5,7 @@ import dev.ensembled.reconciler.simulation.check.FinalStateChecker;
 import dev.ensembled.reconciler.simulation.check.ForecastChecker;
 import dev.ensembled.reconciler.simulation.check.HistoryChecker;
 import dev.ensembled.reconciler.simulation.check.InvariantViolation;
+import dev.ensembled.reconciler.simulation.check.LivenessChecker;
 import dev.ensembled.reconciler.simulation.check.Oracle;
 import dev.ensembled.reconciler.simulation.history.Event;
 import dev.ensembled.reconciler.simulation.history.EventType;
@@ -40,6 +41,7 @@ final class Simulation {
     private final Oracle oracle;
     private final ForecastChecker forecasts;
     private final HistoryChecker histories;
+    private final LivenessChecker liveness;
     private final SimulatedDaemon daemon;
     private int injected;
 
@@ -53,6 +55,7 @@ final class Simulation {
         this.faults = new FaultInjector(cluster, store);
         this.histories = new HistoryChecker(store, history);
         ModelBackups backups = new ModelBackups(cluster, histories::taken);
+        this.liveness = new LivenessChecker(cluster, store, backups);
         this.oracle = new Oracle(cluster, store, backups, history);
         this.forecasts = new ForecastChecker(cluster, store, history, mutation.forecaster());
         this.daemon = new SimulatedDaemon(
@@ -101,6 +104,7 @@ final class Simulation {
             advance();
         }
         new FinalStateChecker(history, cluster, store).check(daemon.lastDecision());
+        liveness.check(daemon.lastDecision().orElseThrow());
         forecasts.check();
         histories.check(daemon.lastDecision());
         if (history.isUndisturbed()) {

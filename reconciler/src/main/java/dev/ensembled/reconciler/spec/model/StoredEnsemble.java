@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param requests what people ask for in addition to the spec
  * @param status as it was reported last
  * @param labels of the resource
+ * @param violations why the policy of the installation does not allow the spec; empty if it does
  */
 public record StoredEnsemble(
         EnsembleId id,
@@ -23,7 +24,8 @@ public record StoredEnsemble(
         boolean edited,
         Requests requests,
         EnsembleStatus status,
-        Map<String, String> labels)
+        Map<String, String> labels,
+        Optional<String> violations)
         implements ReportedEnsemble {
     public StoredEnsemble {
         labels = Map.copyOf(labels);
@@ -38,7 +40,7 @@ public record StoredEnsemble(
             boolean edited,
             Requests requests,
             EnsembleStatus status) {
-        this(id, spec, generation, source, edited, requests, status, Map.of());
+        this(id, spec, generation, source, edited, requests, status, Map.of(), Optional.empty());
     }
 
     /** An ensemble whose spec has just been accepted for the first time. */
@@ -53,21 +55,21 @@ public record StoredEnsemble(
 
     /** Returns the ensemble with another spec of the same generation. */
     public StoredEnsemble with(EnsembleSpec other) {
-        return new StoredEnsemble(id, other, generation, source, edited, requests, status, labels);
+        return new StoredEnsemble(id, other, generation, source, edited, requests, status, labels, violations);
     }
 
     /** Returns the ensemble with these requests. */
     public StoredEnsemble with(Requests others) {
-        return new StoredEnsemble(id, spec, generation, source, edited, others, status, labels);
+        return new StoredEnsemble(id, spec, generation, source, edited, others, status, labels, violations);
     }
 
     /** Returns the ensemble with a status that was reported later. */
     public StoredEnsemble with(EnsembleStatus later) {
-        return new StoredEnsemble(id, spec, generation, source, edited, requests, later, labels);
+        return new StoredEnsemble(id, spec, generation, source, edited, requests, later, labels, violations);
     }
 
     /** Returns the ensemble as if its stored spec had been edited, so that its source writes it again. */
     public StoredEnsemble asEdited() {
-        return new StoredEnsemble(id, spec, generation, source, true, requests, status, labels);
+        return new StoredEnsemble(id, spec, generation, source, true, requests, status, labels, violations);
     }
 }

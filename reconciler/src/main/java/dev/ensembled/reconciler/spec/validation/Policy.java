@@ -102,6 +102,12 @@ public record Policy(
         return new Policy(only, ownNamespace, podSecurity, jvmOptions, serviceAccounts, secrets, limit);
     }
 
+    /** The same namespaces, in which pods may do anything. Only to tell a spec that breaks the policy from one that breaks other rules. */
+    public Policy withoutLimitsOfPods() {
+        return new Policy(
+                namespaces, ownNamespace, PodSecurity.PRIVILEGED, JvmOptions.ANY, Set.of(ANY), Set.of(ANY), limit);
+    }
+
     /** The same policy for the files of one source; with the namespaces of the installation if the set is empty. */
     public Policy ofSource(String source, Set<String> only) {
         return new Policy(

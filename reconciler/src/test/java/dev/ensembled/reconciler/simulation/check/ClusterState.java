@@ -154,6 +154,11 @@ record ClusterState(
                 + committed.version();
     }
 
+    /** Whether the spec may ask for a downgrade. A spec that is refused does not keep a server that exists from joining. */
+    boolean mayBeRefused() {
+        return pushedSpec.template().version().startsWith("3.8");
+    }
+
     boolean isWanted(int id) {
         return id <= pushedSpec.voters() + pushedSpec.observers();
     }
@@ -183,7 +188,11 @@ record ClusterState(
     }
 
     boolean windowIsOpen() {
-        long minute = at / 60_000 % PushedSpec.WINDOW_EVERY_MINUTES;
+        return windowIsOpenAt(at);
+    }
+
+    boolean windowIsOpenAt(long time) {
+        long minute = time / 60_000 % PushedSpec.WINDOW_EVERY_MINUTES;
         return !pushedSpec.controls().windows() || reconcileRequested || minute < PushedSpec.WINDOW_MINUTES;
     }
 

@@ -51,7 +51,9 @@ final class DisruptionChecker {
         movedToBadRevision.removeIf(id -> isGoodRevision(cluster.member(id).template) || !counts(id, state));
         // A member without data starts at no revision, so it shows nothing of this one.
         boolean hasData = member.reportedDisk == Instance.Disk.FINE;
-        if (hasData && isGoodRevision(member.template) && !isGoodRevision(store.template())) {
+        if (hasData
+                && isGoodRevision(member.template)
+                && !isGoodRevision(cluster.api.template().orElseGet(store::template))) {
             movedToBadRevision.add(member.id);
         } else {
             movedToBadRevision.remove(member.id);

@@ -5,6 +5,8 @@ import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.rollout.Decision;
 import dev.ensembled.reconciler.rollout.Decision.Stalled;
 import dev.ensembled.reconciler.rollout.Decision.Wait;
+import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.Release;
 import dev.ensembled.reconciler.simulation.history.EventType;
 import dev.ensembled.reconciler.simulation.history.History;
 import dev.ensembled.reconciler.simulation.model.ModelCluster;
@@ -14,6 +16,7 @@ import dev.ensembled.reconciler.simulation.model.ModelStore;
 import dev.ensembled.reconciler.simulation.model.ModelTemplate;
 import dev.ensembled.reconciler.simulation.model.PushedSpec;
 import dev.ensembled.reconciler.simulation.model.QuorumPeers;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -85,13 +88,13 @@ public final class FinalStateChecker {
 
     private boolean isExpectedWait(Wait wait) {
         return switch (wait.gate()) {
+            case RECONFIGURATION -> hasNonCommittingLeader() || leaderRefusesPassword();
             case PAUSED -> store.pushedSpec().controls().paused();
             case QUORUM -> cluster.log.committed().voters().size() == 2;
             // A member that is to be restarted later is not ready, and uses up the budget.
             case BUDGET -> any(member -> member.responses.reportsNotServingUntilRestart());
             case APPROVAL -> !ClusterState.of(cluster, store).approved();
-            // Such a leader cannot remove a lost member, and is not restarted while a member is down.
-            case RECONFIGURATION -> hasNonCommittingLeader() || leaderRefusesPassword();
+
             default -> false;
         };
     }
@@ -103,6 +106,9 @@ public final class FinalStateChecker {
             return true;
         }
         return switch (stalled.gate()) {
+            case REFUSED_BY_API, EVICTION_REFUSED -> isRejected(stalled.gate());
+            // Such a leader cannot remove a lost member, and is not restarted while a member is down.
+            case RECONFIGURATION -> hasNonCommittingLeader() || leaderRefusesPassword();
             case DATA_BEHIND -> history.has(EventType.RESTORE_OLD_BACKUP);
             case DATA_LOST -> !isMajority(member -> member.disk.isUsable()) || isMembershipUnknown(stalled);
             case MEMBER_DATA ->
@@ -125,6 +131,30 @@ public final class FinalStateChecker {
             case MEMBER_NOT_LISTENING -> any(member -> !member.template.isGood()) && isStuckAtBadRevision(stalled);
             default -> false;
         };
+    }
+
+    /** A push from before the failure of a member is no fix, and waits as any other. */
+    private boolean waitsForApproval(ModelMember member) {
+        return store.status()
+                .condition(Release.PENDING)
+                .filter(pending -> pending.reason().equals("Approval"))
+                .filter(pending -> Instant.parse(pending.lastTransitionTime()).toEpochMilli() < member.readySince)
+                .isPresent();
+    }
+
+    /** Whether what was pushed last cannot reach the servers. */
+    private boolean isBlocked() {
+        return ClusterState.of(cluster, store).mayBeRefused()
+                || history.has(EventType.REJECT_TEMPLATE)
+                || history.has(EventType.REJECT_EVICTION);
+    }
+
+    private boolean isRejected(Gate gate) {
+        return gate == Gate.EVICTION_REFUSED
+                ? history.has(EventType.REJECT_EVICTION)
+                : history.has(EventType.REJECT_SERVICE)
+                        || history.has(EventType.REJECT_EXPANSION)
+                        || history.has(EventType.REJECT_TEMPLATE);
     }
 
     /** The status is lost, members with data cannot serve at the wanted revision, and the stall says so. */
@@ -174,6 +204,7 @@ public final class FinalStateChecker {
     private boolean cannotRestart(ModelMember member) {
         ClusterState state = ClusterState.of(cluster, store);
         return isPaused()
+                || isBlocked()
                 || !state.windowIsOpen()
                 || state.budgets().stream().anyMatch(budget -> budget.disruptionsAllowed() < 1)
                 || cluster.log.committed().voters().size() == 2
@@ -220,11 +251,13 @@ public final class FinalStateChecker {
                 committed);
     }
 
-    /** A member that does not serve is at a bad revision, which is the wanted one, or a pause keeps it there. */
+    /** A member that does not serve is at a bad revision, which is the wanted one, or the push that would heal it is held. */
     private boolean isStuckAtBadRevision(Stalled stalled) {
         return cluster.members.stream()
                 .filter(member -> !member.serves(cluster.now()) && !member.template.isGood())
                 .anyMatch(member -> member.template.equals(store.template())
-                        || stalled.reason().contains("end the pause"));
+                        || stalled.reason().contains("end the pause")
+                        || isBlocked()
+                        || waitsForApproval(member));
     }
 }

@@ -30,7 +30,7 @@ final class MembershipChecker {
             require(!state.hasServed(), action + " after the ensemble had served");
         } else {
             require(!state.committed().has(step.member()), action + ", which is a member");
-            require(state.isWanted(step.member()), action + ", which is not wanted");
+            require(state.isWanted(step.member()) || state.mayBeRefused(), action + ", which is not wanted");
         }
     }
 
@@ -52,7 +52,9 @@ final class MembershipChecker {
             }
             invariants.requireHealthy(action);
             invariants.requireSanityTest(action);
-            require(isWanted(step), action + ", which the spec does not ask for");
+            require(
+                    isWanted(step) || (state.mayBeRefused() && step.change() == MembershipChange.JOIN),
+                    action + ", which the spec does not ask for");
         }
     }
 

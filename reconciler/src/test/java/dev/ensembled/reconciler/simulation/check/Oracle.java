@@ -2,6 +2,7 @@ package dev.ensembled.reconciler.simulation.check;
 
 import static dev.ensembled.reconciler.simulation.check.Invariants.require;
 
+import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.cycle.Platform.ReadMode;
 import dev.ensembled.reconciler.plan.Plan;
 import dev.ensembled.reconciler.rollout.Decision;
@@ -14,9 +15,11 @@ import dev.ensembled.reconciler.simulation.model.ModelCluster;
 import dev.ensembled.reconciler.simulation.model.ModelMember;
 import dev.ensembled.reconciler.simulation.model.ModelSource;
 import dev.ensembled.reconciler.simulation.model.ModelStore;
+import dev.ensembled.reconciler.simulation.model.ModelTemplate;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The test oracle: checks each step of the daemon against the true state of the cluster. What others change between the
@@ -29,7 +32,10 @@ public final class Oracle {
     private final Map<Integer, Long> acknowledged = new HashMap<>();
     private final DisruptionChecker disruptions;
     private final SourceChecker source = new SourceChecker();
+    private final ReleaseChecker releases;
     private ClusterState state;
+    private long observedAt;
+    private int rejectedInARow;
     private boolean fresh;
     private boolean dnsWasDown;
     private String testedFingerprint = "";
@@ -39,11 +45,14 @@ public final class Oracle {
         this.cluster = cluster;
         this.store = store;
         this.backups = backups;
+        this.releases = new ReleaseChecker(cluster, store, history);
         this.disruptions = new DisruptionChecker(cluster, store, history);
     }
 
     public void observed(ReadMode mode) {
         fresh = mode == ReadMode.FRESH;
+        observedAt = cluster.now();
+        releases.observed();
         if (store.status().equals(EnsembleStatus.empty())
                 || store.status().memory().restoring() != null) {
             acknowledged.clear();
@@ -122,6 +131,10 @@ public final class Oracle {
         return store.pushedSpec().backups() ? backups.madeBeforeUpgradeTo() : snapshotFor;
     }
 
+    public void beforeRelease(ModelTemplate template) {
+        releases.beforeRelease(template, observedAt, savedFor());
+    }
+
     public void beforeReplace(ModelMember member) {
         invariants();
         new ReplacementChecker(state).beforeReplace(member.id);
@@ -138,6 +151,12 @@ public final class Oracle {
                             .anyMatch(member -> !cluster.learners.isTransferringSnapshot(member)),
                     "a stall for a server that still receives data: " + stalled.reason());
         }
+    }
+
+    /** Rule 13: rejected steps leave cycles to other decisions. No history has as many different ones at once. */
+    public void tried(Optional<Outcome> outcome) {
+        rejectedInARow = outcome.flatMap(Outcome::rejection).isPresent() ? rejectedInARow + 1 : 0;
+        require(rejectedInARow < 10, "the daemon does nothing but repeat rejected steps");
     }
 
     /** After each event and each reconcile cycle. */

@@ -56,6 +56,10 @@ import static dev.ensembled.reconciler.simulation.history.EventType.RECONCILE_NO
 import static dev.ensembled.reconciler.simulation.history.EventType.RECONFIGURE_EXTERNALLY;
 import static dev.ensembled.reconciler.simulation.history.EventType.RECREATE_ALL_OBJECTS;
 import static dev.ensembled.reconciler.simulation.history.EventType.RECREATE_RESOURCE;
+import static dev.ensembled.reconciler.simulation.history.EventType.REJECT_EVICTION;
+import static dev.ensembled.reconciler.simulation.history.EventType.REJECT_EXPANSION;
+import static dev.ensembled.reconciler.simulation.history.EventType.REJECT_SERVICE;
+import static dev.ensembled.reconciler.simulation.history.EventType.REJECT_TEMPLATE;
 import static dev.ensembled.reconciler.simulation.history.EventType.REMOVE_DOCUMENT;
 import static dev.ensembled.reconciler.simulation.history.EventType.REMOVE_FILE;
 import static dev.ensembled.reconciler.simulation.history.EventType.REPORT_CONTRADICTION;
@@ -225,4 +229,22 @@ final class EventPools {
     static final EventType[] DISASTERS = {DELETE_VOLUMES, DELETE_VOLUMES, DELETE_VOLUME};
 
     static final EventType[] RESTORES = {RESTORE_BACKUP};
+
+    /** What keeps a change from being rolled out. */
+    static final EventType[] OBSTACLES = {
+        PUSH_APPROVAL,
+        PUSH_APPROVAL,
+        PUSH_WINDOWS,
+        PUSH_PAUSE,
+        REJECT_SERVICE,
+        REJECT_EXPANSION,
+        REJECT_TEMPLATE,
+        REJECT_EVICTION
+    };
+
+    static final EventType[] BLOCKED_PUSHES = {
+        PUSH_UNPULLABLE_IMAGE, PUSH_HEAP_TOO_SMALL, PUSH_CONFIG, PUSH_STORAGE, PUSH_VERSION
+    };
+
+    static final EventType[] LOSSES = {DELETE_POD, DELETE_POD, DELETE_VOLUME};
 }

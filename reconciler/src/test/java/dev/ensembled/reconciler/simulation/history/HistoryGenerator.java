@@ -67,6 +67,12 @@ final class HistoryGenerator {
         }
         add(faults && oneIn(10) ? 1 : 0, EventPools.NAMESPACE_RESTORES, LAST_PUSH);
         add(faults && oneIn(10) ? 2 : 0, EventPools.DNS_OUTAGES, LAST_PUSH);
+        if (faults && oneIn(3)) {
+            add(1, EventPools.OBSTACLES, EARLY);
+            add(1 + random.nextInt(2), EventPools.BLOCKED_PUSHES, LAST_PUSH);
+            add(2, EventPools.LOSSES, LAST_PUSH);
+            backups |= oneIn(3);
+        }
         return new History(seed, voters, observers, bootstraps, backups, events);
     }
 

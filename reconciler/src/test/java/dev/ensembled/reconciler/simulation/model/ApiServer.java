@@ -2,11 +2,14 @@ package dev.ensembled.reconciler.simulation.model;
 
 import dev.ensembled.reconciler.observed.Budget;
 import dev.ensembled.reconciler.observed.Revision;
+import dev.ensembled.reconciler.simulation.history.EventType;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** The API server with the controllers of StatefulSet and budget. Keeps earlier states, which the daemon's caches return. */
 public final class ApiServer {
@@ -25,6 +28,7 @@ public final class ApiServer {
     private long claimTemplateBytes;
     private boolean serviceEdited;
     private boolean changed = true;
+    private final Set<EventType> rejected = EnumSet.noneOf(EventType.class);
 
     ApiServer(ModelCluster cluster) {
         this.cluster = cluster;
@@ -102,7 +106,7 @@ public final class ApiServer {
         }
         applied = Optional.of(template);
         actual = applied;
-        serviceEdited = false;
+        serviceEdited &= rejects(EventType.REJECT_SERVICE);
         budgets.apply();
         if (differs) {
             scale(wantedReplicas);
@@ -165,6 +169,24 @@ public final class ApiServer {
         Optional<String> refusal = budgets.evict(member);
         changed |= refusal.isEmpty();
         return refusal;
+    }
+
+    void reject(EventType fault) {
+        rejected.add(fault);
+    }
+
+    /** Whether the writes that this fault is about are rejected. */
+    public boolean rejects(EventType fault) {
+        return rejected.contains(fault);
+    }
+
+    public boolean isServiceEdited() {
+        return serviceEdited;
+    }
+
+    /** The pod template that ensembled applied last; empty without a StatefulSet. */
+    public Optional<ModelTemplate> template() {
+        return applied;
     }
 
     void editService() {

@@ -34,7 +34,7 @@ public record ApiSnapshot(
         List<Budget> budgets) {
 
     Optional<Revision> target() {
-        return pending ? Optional.empty() : computed;
+        return pending || !actual.equals(applied) ? Optional.empty() : computed;
     }
 
     Optional<Instance> instance(int id) {

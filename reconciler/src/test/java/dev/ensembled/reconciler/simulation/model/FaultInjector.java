@@ -58,7 +58,7 @@ public final class FaultInjector {
         if (member.exists && member.phase == Phase.RUNNING) {
             member.nodeDownUntil = until;
             member.unreadableUntil = until;
-            member.partitionedUntil = until;
+            member.partitionedUntil = hasPeers(member) ? until : 0;
             member.setReady(false, cluster.now());
             member.setPhase(Phase.UNKNOWN);
             cluster.api.changed();
@@ -138,6 +138,11 @@ public final class FaultInjector {
             case EXHAUST_BUDGET -> cluster.api.exhaustBudget(event.duration());
             case EDIT_SERVICE -> cluster.api.editService();
             case EDIT_STATEFUL_SET -> cluster.api.editTemplate();
+            case REJECT_SERVICE -> {
+                cluster.api.reject(event.type());
+                cluster.api.editService();
+            }
+            case REJECT_EXPANSION, REJECT_TEMPLATE, REJECT_EVICTION -> cluster.api.reject(event.type());
             case DELETE_BUDGET -> cluster.api.deleteBudget();
             case EDIT_STORED_SPEC -> store.edit(event.duration());
             default -> throw new IllegalArgumentException("not a fault of the cluster: " + event);

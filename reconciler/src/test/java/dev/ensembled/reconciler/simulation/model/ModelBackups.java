@@ -62,6 +62,12 @@ public final class ModelBackups implements BackupJobs {
                 .reduce("", (before, after) -> after);
     }
 
+    /** When the last backup began; 0 if none did. */
+    public long lastBegunAt() {
+        return running.map(Running::since)
+                .orElse(kept.isEmpty() ? 0 : kept.get(kept.size() - 1).instant().toEpochMilli());
+    }
+
     /** The process of the daemon has ended, and its jobs with it. */
     public void killed() {
         goOn();

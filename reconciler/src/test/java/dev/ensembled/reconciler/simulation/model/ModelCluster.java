@@ -47,6 +47,11 @@ public final class ModelCluster {
         return members.get(id - 1);
     }
 
+    /** Whether a server runs from this template. */
+    public boolean runs(ModelTemplate template) {
+        return members.stream().anyMatch(member -> member.exists && member.template.equals(template));
+    }
+
     /** Adds members up to this id. */
     void ensureMembers(int replicas) {
         while (members.size() < replicas) {

@@ -5,6 +5,9 @@ import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Member.HostPort;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Observed.Replicas;
+import dev.ensembled.reconciler.observed.Revision;
+import dev.ensembled.reconciler.observed.Revisions;
+import dev.ensembled.reconciler.observed.Revisions.Unreleased;
 import dev.ensembled.reconciler.observed.Server;
 import dev.ensembled.reconciler.observed.Server.Role;
 import dev.ensembled.reconciler.rollout.ReplicaCount;
@@ -27,14 +30,29 @@ public final class ObservationBuilder {
     public Observed build(Desired desired, EnsembleStatus status, ApiSnapshot snapshot) {
         List<Member> members = members(desired, snapshot);
         int replicas = ReplicaCount.wanted(desired, members, status, snapshot.remains(), snapshot.volumes());
+        ModelTemplate wanted = ModelTemplate.of(desired.spec());
+        ModelTemplate released = snapshot.applied().orElse(wanted);
+        boolean holds = !released.equals(wanted);
+        Optional<Unreleased> unreleased = holds
+                ? Optional.of(
+                        Unreleased.of(wanted.aspects(), members, snapshot.objects(wanted, replicas, bytes(desired))))
+                : Optional.empty();
+        Optional<Revision> fallback = members.stream()
+                .flatMap(member -> member.instance().stream())
+                .filter(instance -> instance.revision().equals(status.memory().sanityTestedRevision())
+                        && !instance.revision().equals(released.id()))
+                .map(instance -> new Revision(instance.revision(), instance.aspects()))
+                .findFirst();
         return new Observed(
-                snapshot.objects(ModelTemplate.of(desired.spec()), replicas, bytes(desired)),
-                snapshot.target(),
+                snapshot.objects(released, replicas, holds ? snapshot.claimTemplateBytes() : bytes(desired)),
+                new Revisions(snapshot.target(), unreleased, fallback),
                 members,
                 snapshot.budgets(),
-                new Replicas(snapshot.replicas(), ""),
+                new Replicas(snapshot.replicas(), snapshot.applied().isPresent() ? "1" : ""),
                 snapshot.remains(),
                 snapshot.volumes(),
+                List.of(),
+                "",
                 status);
     }
 

@@ -14,6 +14,7 @@ public final class Mutations {
                         ObservationMutations.all(),
                         DecisionMutations.all(),
                         StepMutations.all(),
+                        BlockedChangeMutations.all(),
                         SourceMutations.all(),
                         ForecastMutations.all(),
                         List.of(

@@ -1,0 +1,35 @@
+package dev.ensembled.reconciler.observed;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What was rejected for an ensemble. A rejection blocks only what needs the rejected thing (docs/invariants.md, rule 13).
+ *
+ * @param violations why the policy of the installation does not allow the stored spec; empty if it does
+ * @param unsupported why the platform cannot run the spec; empty if it can
+ * @param steps that the platform rejected for this generation of the spec, the oldest first
+ */
+public record Rejections(Optional<String> violations, Optional<String> unsupported, List<Rejected> steps) {
+    public static final Rejections NONE = new Rejections(Optional.empty(), Optional.empty(), List.of());
+
+    public Rejections {
+        steps = List.copyOf(steps);
+    }
+
+    /**
+     * A step that the platform rejected.
+     *
+     * @param step the key of the step
+     * @param gate the name of the gate that the platform reported
+     * @param since when it was rejected first
+     * @param retryAt when it is tried again
+     */
+    public record Rejected(String step, String gate, String reason, Instant since, Instant retryAt) {
+        /** Whether it is too early to try again. */
+        public boolean waitsAt(Instant now) {
+            return now.isBefore(retryAt);
+        }
+    }
+}

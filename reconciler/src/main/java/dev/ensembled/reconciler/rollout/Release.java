@@ -1,0 +1,251 @@
+package dev.ensembled.reconciler.rollout;
+
+import dev.ensembled.reconciler.desired.Digest;
+import dev.ensembled.reconciler.observed.Instance;
+import dev.ensembled.reconciler.observed.Instance.Phase;
+import dev.ensembled.reconciler.observed.Instance.Problem;
+import dev.ensembled.reconciler.observed.Member;
+import dev.ensembled.reconciler.observed.ObjectState;
+import dev.ensembled.reconciler.observed.Revision;
+import dev.ensembled.reconciler.observed.Revisions;
+import dev.ensembled.reconciler.plan.Plan;
+import dev.ensembled.reconciler.plan.Plan.OutdatedMember;
+import java.time.Instant;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Decides which pod template an ensemble has (docs/invariants.md, rule 14). A pod that is lost comes back from that template, also while the daemon
+ * is down, so writing it is the release of a change.
+ *
+ * <ol>
+ *   <li>A revert to the tested revision is released at once, and so is the template of an ensemble that has never served.
+ *   <li>A revision whose first servers have failed is withdrawn, and not released again while they are down. They stay as they are: they are the
+ *       evidence by which the ensemble stalls.
+ *   <li>A push that is newer than the failure of a member may be its fix, and is released at once.
+ *   <li>Any other change is released when the pause, the window, the first approval and the backup before an upgrade allow it. If they close
+ *       again before any server has got it, it is withdrawn.
+ * </ol>
+ */
+public final class Release {
+    /** The condition that is true while a release waits. Its time tells whether a member failed before the push. */
+    public static final String PENDING = "ReleasePending";
+
+    private static final Set<Problem> FAILURES =
+            EnumSet.of(Problem.IMAGE, Problem.BACK_OFF, Problem.HEAP_FULL, Problem.MEMORY_LIMIT);
+
+    private final Situation situation;
+    private final Revision revision;
+
+    private Release(Situation situation, Revision revision) {
+        this.situation = situation;
+        this.revision = revision;
+    }
+
+    /** Returns the step that writes the pod template; empty if there is nothing to release, or a gate holds it. */
+    static Optional<Decision> next(Situation situation) {
+        return situation
+                .observed()
+                .revisions()
+                .unreleased()
+                .filter(unreleased -> heldBy(situation).isEmpty())
+                .flatMap(unreleased -> situation.applying(
+                        unreleased.objects().stream()
+                                .filter(ObjectState::isPending)
+                                .toList(),
+                        true,
+                        "objects differ from the spec"));
+    }
+
+    /**
+     * Returns the step that saves the data before an upgrade, if a member has failed. Usually that waits until all members are healthy, but this one may
+     * need the release to become so.
+     */
+    static Optional<Decision> saveData(Situation situation) {
+        boolean isStuck = situation.observed().leader().isPresent()
+                && situation.counted().stream().anyMatch(situation::isPastDeadline);
+        return heldBy(situation)
+                .filter(gate -> isStuck && gate.closedGate().orElseThrow() == Gate.BACKUP)
+                .flatMap(gate -> Upgrade.backup(situation))
+                .filter(backup -> backup.act().isPresent());
+    }
+
+    /** Returns the gate that holds the release; empty if there is nothing to release, or nothing holds it. */
+    public static Optional<Decision> heldBy(Situation situation) {
+        return situation.observed().revisions().unreleased().flatMap(unreleased -> new Release(
+                        situation, unreleased.revision())
+                .closedGate());
+    }
+
+    /** Returns what has to happen before a restart gives a member the wanted revision; empty if that is released. */
+    static Optional<Decision> pending(Situation situation) {
+        return heldBy(situation).or(() -> next(situation));
+    }
+
+    /** Returns the step that takes the pod template back to the tested revision; empty if it should stay. */
+    static Optional<Decision> withdraw(Situation situation) {
+        Revisions revisions = situation.observed().revisions();
+        return revisions.fallback().flatMap(tested -> revisions
+                .target()
+                .flatMap(target -> new Release(situation, target).reasonToWithdraw())
+                .flatMap(reason -> situation.observed().objects().stream()
+                        .filter(ObjectState::isWorkload)
+                        .findFirst()
+                        .map(workload -> new Decision.Act(new Step.Withdraw(tested, workload.version()), reason))));
+    }
+
+    /** Whether a new instance would be better than this outdated one: it gets the wanted revision, or returns to the tested one. */
+    static boolean wouldHelp(Situation situation, OutdatedMember outdated) {
+        return situation
+                .observed()
+                .target()
+                .filter(target -> situation.isReleased()
+                        || (situation.isTested(target.id())
+                                && !outdated.instance().aspects().equals(target.aspects())))
+                .isPresent();
+    }
+
+    /** Returns the gate by which people keep every one of these members from being restarted; empty if one of them may be. */
+    static Optional<Decision> heldByPeople(Situation situation, List<Member> members) {
+        List<Optional<Decision>> gates = members.stream()
+                .sorted(Plan.BY_COST)
+                .map(member -> GateCheck.firstClosed(DisruptionGates.ofPeople(member), situation))
+                .toList();
+        return gates.isEmpty() || gates.contains(Optional.empty()) ? Optional.empty() : gates.get(0);
+    }
+
+    /** Identifies a revision that the platform may have no name for yet. */
+    public static String digest(Revision revision) {
+        return Digest.of(new TreeMap<>(revision.aspects()).toString());
+    }
+
+    private Optional<Decision> closedGate() {
+        boolean isNew = !situation.isBootstrapped()
+                || (Restoration.isBegun(situation)
+                        && !situation.observed().status().wasBootstrapped());
+        if (isNew || situation.isTested(revision.id())) {
+            return Optional.empty();
+        }
+        if (isQuarantined()) {
+            return Optional.of(new Decision.Wait(
+                    Gate.MEMBER_DOWN,
+                    "member " + canaries().get(0).id() + " has failed on this revision",
+                    Optional.empty()));
+        }
+        return isFix() ? Optional.empty() : heldByPeople(situation, others()).or(this::awaitBackup);
+    }
+
+    private Optional<Decision> awaitBackup() {
+        return Upgrade.backup(situation)
+                .map(backup -> backup.act().isEmpty()
+                        ? backup
+                        : new Decision.Wait(
+                                Gate.BACKUP, "the data has to be saved before the upgrade", Optional.empty()));
+    }
+
+    private Optional<String> reasonToWithdraw() {
+        if (canaries().isEmpty()) {
+            // After an eviction, the first member on this revision is still to come.
+            boolean isAtRest = situation.counted().stream().allMatch(Member::isHealthy);
+            boolean isHeld = !situation.isReleased() || closedGate().isPresent();
+            return isAtRest && isHeld
+                    ? Optional.of(
+                            "no server runs the revision " + revision.id() + ", and none may be restarted for it now")
+                    : Optional.empty();
+        }
+        return canaries().stream()
+                .filter(member -> isQuarantined() && (hasFailed(member) || failsSanityTest(member)))
+                .findFirst()
+                .map(member -> "member " + member.id() + " has failed on the revision " + revision.id());
+    }
+
+    /** The members on this revision. One without data starts on no revision, and shows nothing about this one. */
+    private List<Member> canaries() {
+        return situation.counted().stream()
+                .filter(member -> runs(member) && !member.lostItsData())
+                .toList();
+    }
+
+    private List<Member> others() {
+        return situation.counted().stream().filter(member -> !runs(member)).toList();
+    }
+
+    private boolean runs(Member member) {
+        return member.instance()
+                .filter(instance -> instance.aspects().equals(revision.aspects()))
+                .isPresent();
+    }
+
+    /**
+     * Whether no member works on this revision, and the tested one is still the better choice. If the members there are broken as well, this
+     * revision may be their fix, and need a quorum before it can show that.
+     */
+    private boolean isQuarantined() {
+        List<Member> canaries = canaries();
+        boolean noneWorks = !canaries.isEmpty()
+                && canaries.stream().allMatch(member -> !member.isHealthy() || failsSanityTest(member));
+        boolean noneStarts = canaries.stream()
+                .flatMap(member -> member.instance().stream())
+                .allMatch(instance -> instance.problem() == Problem.IMAGE);
+        return noneWorks
+                && others().stream()
+                        .filter(member -> member.instance()
+                                .map(instance -> situation.isTested(instance.revision()))
+                                .orElse(true))
+                        .anyMatch(member -> noneStarts || !hasFailed(member));
+    }
+
+    private boolean failsSanityTest(Member member) {
+        return FailingSanityTest.keepsFailingThrough(situation, member);
+    }
+
+    /** A paused rollout replaces only instances that never started. */
+    private boolean isFix() {
+        Instant pushed = pendingSince();
+        return others().stream()
+                .filter(member -> hasFailed(member) && !member.isUnknown() && !member.lostItsData())
+                .filter(member -> situation.pause().isEmpty()
+                        || member.instance()
+                                .map(instance -> instance.phase() == Phase.PENDING)
+                                .orElse(true))
+                .flatMap(member -> downSince(member).stream())
+                .anyMatch(since -> !since.isAfter(pushed));
+    }
+
+    private Instant pendingSince() {
+        return situation
+                .observed()
+                .status()
+                .condition(PENDING)
+                .filter(condition -> condition.message().contains(digest(revision)))
+                .map(condition -> Instant.parse(condition.lastTransitionTime()))
+                .orElse(situation.now());
+    }
+
+    private Optional<Instant> downSince(Member member) {
+        return member.instance()
+                .map(Instance::since)
+                .or(() -> situation.observed().status().missingSince(member.id()));
+    }
+
+    /** A member on the tested revision gets more time: it is more likely to wait for a node, or to have crashed by chance. */
+    private boolean hasFailed(Member member) {
+        if (member.instance().isEmpty()) {
+            return downSince(member)
+                    .filter(since -> !situation
+                            .now()
+                            .isBefore(since.plus(
+                                    situation.desired().spec().rollout().progressDeadline())))
+                    .isPresent();
+        }
+        Instance instance = member.instance().get();
+        boolean cannotRun = instance.phase() == Phase.CRASHED || instance.problem() == Problem.UNSCHEDULABLE;
+        return !member.isHealthy()
+                && (situation.isPastDeadline(member)
+                        || (!member.serves() && FAILURES.contains(instance.problem()))
+                        || (cannotRun && !situation.isTested(instance.revision())));
+    }
+}

@@ -1,0 +1,86 @@
+package dev.ensembled.reconciler.simulation.check;
+
+import static dev.ensembled.reconciler.simulation.check.Invariants.require;
+
+import dev.ensembled.reconciler.rollout.Decision;
+import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.WaitsFor;
+import dev.ensembled.reconciler.simulation.model.ModelBackups;
+import dev.ensembled.reconciler.simulation.model.ModelCluster;
+import dev.ensembled.reconciler.simulation.model.ModelStore;
+import dev.ensembled.reconciler.simulation.model.ModelTemplate;
+import java.util.EnumSet;
+import java.util.Set;
+
+/** Checks at the end of a history that a blocked or failed change has blocked nothing else: rules 13 and 14. */
+public final class LivenessChecker {
+    private static final Set<Gate> OF_A_CHANGE =
+            EnumSet.of(Gate.REFUSED, Gate.REFUSED_BY_API, Gate.EVICTION_REFUSED, Gate.APPROVAL, Gate.BACKUP);
+
+    /** Backups are scheduled for every minute, and wait for a member until its progress deadline. */
+    private static final long BACKUP_WITHIN_MS = 180_000;
+
+    private final ModelCluster cluster;
+    private final ModelStore store;
+    private final ModelBackups backups;
+
+    public LivenessChecker(ModelCluster cluster, ModelStore store, ModelBackups backups) {
+        this.cluster = cluster;
+        this.store = store;
+        this.backups = backups;
+    }
+
+    public void check(Decision last) {
+        if (!cluster.peers.commits()) {
+            return;
+        }
+        // After the loss of the Secret with the password, the membership cannot change before the leader is restarted.
+        boolean reconfigures =
+                cluster.peers.leader().filter(store::acceptsPassword).isPresent();
+        if (reconfigures && last.closedGate().filter(OF_A_CHANGE::contains).isPresent()) {
+            requireFullStrength(last);
+        }
+        if (last.closedGate().filter(Gate.MEMBER_IMAGE::equals).isPresent()) {
+            requireTestedTemplate();
+        }
+        boolean leaderAnswers = cluster.peers
+                .leader()
+                .filter(leader -> !leader.responses.reportsNotServingUntilRestart())
+                .isPresent();
+        boolean isHeld = last.isStalled()
+                || last.closedGate()
+                        .filter(gate -> gate.waitsFor() == WaitsFor.PEOPLE)
+                        .isPresent();
+        require(
+                !store.pushedSpec().backups()
+                        || !leaderAnswers
+                        || !isHeld
+                        || cluster.now() - backups.lastBegunAt() < BACKUP_WITHIN_MS,
+                "backups have stopped at " + last);
+    }
+
+    /** A pause also stops membership changes, and a server that the spec no longer asks for does not join again. */
+    private void requireFullStrength(Decision last) {
+        ClusterState state = ClusterState.of(cluster, store);
+        state.members().stream()
+                .filter(member -> member.exists()
+                        && state.isWanted(member.id())
+                        && !store.pushedSpec().controls().paused())
+                .filter(member -> member.id() <= cluster.log.committed().highest()
+                        || last.closedGate().orElseThrow() != Gate.REFUSED)
+                .forEach(member -> require(
+                        member.serves() && member.inMembership(),
+                        "member " + member.id() + " is not repaired at " + last));
+    }
+
+    /** While the servers on a new revision cannot start, a lost pod has to come back on the tested one. */
+    private void requireTestedTemplate() {
+        String tested = store.status().memory().sanityTestedRevision();
+        ModelTemplate template = cluster.api.template().orElseThrow();
+        boolean testedServes = cluster.members.stream()
+                .anyMatch(member -> member.ready && member.template.id().equals(tested));
+        require(
+                template.canStart() || !testedServes,
+                "a lost pod would come back on " + template.id() + ", which has failed");
+    }
+}

@@ -1,0 +1,73 @@
+package dev.ensembled.reconciler.simulation.check;
+
+import static dev.ensembled.reconciler.simulation.check.Invariants.require;
+
+import dev.ensembled.reconciler.simulation.check.ClusterState.MemberState;
+import dev.ensembled.reconciler.simulation.history.EventType;
+import dev.ensembled.reconciler.simulation.history.History;
+import dev.ensembled.reconciler.simulation.model.ModelCluster;
+import dev.ensembled.reconciler.simulation.model.ModelStore;
+import dev.ensembled.reconciler.simulation.model.ModelTemplate;
+import dev.ensembled.reconciler.spec.model.RolloutSpec.Approval;
+
+/** Checks each write of a new pod template: rule 14. */
+final class ReleaseChecker {
+    /** The daemon dates a push by its first report of it, which lost requests and restarts delay. */
+    private static final long REPORTED_WITHIN_MS = 20_000;
+
+    private final ModelCluster cluster;
+    private final ModelStore store;
+    private final History history;
+    private ModelTemplate pushed;
+    private long pushedAt;
+
+    ReleaseChecker(ModelCluster cluster, ModelStore store, History history) {
+        this.cluster = cluster;
+        this.store = store;
+        this.history = history;
+    }
+
+    /** A resource without a status is as new as a push. */
+    void observed() {
+        if (!store.template().equals(pushed) || store.status().conditions().isEmpty()) {
+            pushed = store.template();
+            pushedAt = cluster.now();
+        }
+    }
+
+    /**
+     * Fails unless the template may be written.
+     *
+     * @param decidedAt the time of the observation on which the step was decided
+     * @param savedFor the version before whose upgrade the data was saved last
+     */
+    void beforeRelease(ModelTemplate template, long decidedAt, String savedFor) {
+        ClusterState state = ClusterState.of(cluster, store);
+        boolean isTested = template.id().equals(store.status().memory().sanityTestedRevision());
+        boolean runsEverywhere =
+                cluster.members.stream().allMatch(member -> !member.exists || member.template.equals(template));
+        if (!store.status().wasBootstrapped() || isTested || runsEverywhere || mayBeFix()) {
+            return;
+        }
+        String release = "release of " + template.id();
+        require(!store.pushedSpec().controls().paused(), release + " while the rollout is paused");
+        require(state.windowIsOpenAt(decidedAt) || state.windowIsOpen(), release + " outside the window");
+        require(
+                store.pushedSpec().controls().approval() != Approval.Always || state.approved(),
+                release + " without approval");
+        boolean isUpgrade = state.members().stream().anyMatch(MemberState::healthy)
+                && state.members().stream()
+                        .filter(MemberState::exists)
+                        .map(MemberState::reportedVersion)
+                        .allMatch(version -> version.startsWith("3.9") && !version.equals(template.version()));
+        require(!isUpgrade || template.version().equals(savedFor), release + " before the data was saved");
+    }
+
+    /** Whether a member has been away since before the push. A cache may show such a member for a while after its return. */
+    private boolean mayBeFix() {
+        return cluster.members.stream()
+                .anyMatch(member -> member.ready
+                        ? history.has(EventType.LAG_CACHES) && member.readySince > pushedAt - REPORTED_WITHIN_MS
+                        : member.readySince <= pushedAt + REPORTED_WITHIN_MS);
+    }
+}

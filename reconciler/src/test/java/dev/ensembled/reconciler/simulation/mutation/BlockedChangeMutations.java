@@ -1,0 +1,66 @@
+package dev.ensembled.reconciler.simulation.mutation;
+
+import dev.ensembled.reconciler.desired.Desired;
+import dev.ensembled.reconciler.observed.Observed;
+import dev.ensembled.reconciler.observed.Rejections;
+import dev.ensembled.reconciler.observed.Revisions;
+import dev.ensembled.reconciler.rollout.Decision;
+import dev.ensembled.reconciler.rollout.Release;
+import dev.ensembled.reconciler.rollout.Rollout;
+import dev.ensembled.reconciler.rollout.Situation;
+import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.WaitsFor;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** Mutations by which a change that is blocked holds up repairs, or reaches a pod: rules 13 and 14. */
+final class BlockedChangeMutations {
+    private BlockedChangeMutations() {}
+
+    static List<Mutation> all() {
+        return List.of(
+                Mutation.ofObservation(
+                        "without passing over a rejected step",
+                        (desired, observed) -> observed.withRejections(Rejections.NONE)),
+                Mutation.ofDecision(
+                        "without repairs while the spec is refused",
+                        (desired, observed, now) -> Situation.of(desired, observed, now)
+                                .refusal()
+                                .orElseGet(() -> Rollout.next(desired, observed, now))),
+                Mutation.ofDecision("without the gates of a release", BlockedChangeMutations::releasingAtOnce),
+                Mutation.ofObservation(
+                        "without the time of the push as the sign of a fix", BlockedChangeMutations::withoutTimeOfPush),
+                Mutation.ofObservation(
+                        "without the withdrawal of a failed revision",
+                        (desired, observed) -> observed.withRevisions(new Revisions(
+                                observed.target(), observed.revisions().unreleased(), Optional.empty()))));
+    }
+
+    private static Decision releasingAtOnce(Desired desired, Observed observed, Instant now) {
+        Situation situation = Situation.of(desired, observed, now);
+        return Release.heldBy(situation)
+                .filter(gate -> situation.refusal().isEmpty()
+                        && gate.closedGate().orElseThrow().waitsFor() == WaitsFor.PEOPLE)
+                .<Decision>map(gate -> new Decision.Act(
+                        new Step.Apply(
+                                observed.revisions().unreleased().orElseThrow().objects(),
+                                situation.replicas(),
+                                1,
+                                true),
+                        "it was pushed"))
+                .orElseGet(() -> Rollout.next(desired, observed, now));
+    }
+
+    private static Observed withoutTimeOfPush(Desired desired, Observed observed) {
+        EnsembleStatus status = observed.status();
+        return observed.withStatus(status.with(
+                desired.generation(),
+                status.conditions().stream()
+                        .filter(condition -> !condition.type().equals(Release.PENDING))
+                        .toList(),
+                status.rollout(),
+                status.source()));
+    }
+}

@@ -1,0 +1,49 @@
+package dev.ensembled.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ensembled.reconciler.desired.Desired;
+import dev.ensembled.reconciler.observed.Instance;
+import dev.ensembled.reconciler.observed.Observed;
+import dev.ensembled.reconciler.spec.model.EnsembleSpec;
+import dev.ensembled.stub.RolloutBuilder;
+import dev.ensembled.stub.SpecBuilder;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A change that waits reaches no real server: docs/invariants.md, rule 14. */
+@Timeout(300)
+class LocalReleaseTest {
+    @Test
+    void serverThatIsKilledDuringAPauseComesBackAsItWas(@TempDir Path dir) throws Exception {
+        try (LocalEnsemble ensemble = new LocalEnsemble(dir)) {
+            Desired desired = LocalEnsemble.desired(1, 0, Map.of());
+            Instance before = instance(ensemble.settle(desired));
+            EnsembleSpec changed = LocalEnsemble.spec(1, 0, Map.of("maxClientCnxns", "77"));
+            ensemble.accept(SpecBuilder.voters(1)
+                    .config(changed.config())
+                    .jvm("128Mi")
+                    .rollout(RolloutBuilder.unsettled().paused())
+                    .build());
+            ensemble.drive(result -> result.status().isTrue("ReleasePending")
+                    && "paused".equals(result.status().rollout().gate()));
+
+            ensemble.signal("KILL", 1);
+
+            Observed back = ensemble.drive(result -> LocalEnsemble.allServe(result.observed())
+                            && !instance(result.observed()).uid().equals(before.uid()))
+                    .observed();
+            assertThat(instance(back).revision()).isEqualTo(before.revision());
+            assertThat(instance(ensemble.settle(Desired.of(LocalEnsemble.ID, changed, 3)))
+                            .revision())
+                    .isNotEqualTo(before.revision());
+        }
+    }
+
+    private static Instance instance(Observed observed) {
+        return LocalEnsemble.member(observed, 1).instance().orElseThrow();
+    }
+}
