@@ -14,6 +14,7 @@ import dev.ensembled.e2e.harness.Report;
 import dev.ensembled.e2e.harness.RollFigures;
 import dev.ensembled.e2e.harness.RollUnderLoad;
 import dev.ensembled.e2e.harness.Stage;
+import dev.ensembled.e2e.harness.TestCluster;
 import dev.ensembled.e2e.harness.VolumeClaims;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.dsl.PodResource;
@@ -204,6 +205,29 @@ class VolumeIT {
             STAGE.awaitSettled(single, STAGE.push(small));
             assertThat(single.pods().uids()).isEqualTo(pods);
         }
+    }
+
+    @Test
+    @Order(5)
+    @Tag("long")
+    void growthAfterARestartByKubectlRestartsNoServer() {
+        // Given the annotation that kubectl adds to the pod template
+        EnsembleFile small = STAGE.file("storm", 1);
+        Ensemble single = STAGE.create(small);
+        Map<String, String> before = single.pods().uids();
+        TestCluster.kubectl("rollout", "restart", "--namespace", STAGE.namespace(), "statefulset/storm")
+                .run();
+        await("restarted")
+                .atMost(Duration.ofMinutes(3))
+                .until(() -> !single.pods().uids().equals(before)
+                        && single.servesAtNewestRevision()
+                        && single.condition("Ready").equals("True"));
+        Map<String, String> pods = single.pods().uids();
+
+        STAGE.awaitSettled(single, STAGE.push(small.with("storage: {size: 2Gi}")));
+
+        assertThat(single.storage()).isEqualTo("2Gi");
+        assertThat(single.pods().uids()).isEqualTo(pods);
     }
 
     @Test

@@ -17,6 +17,15 @@ public record Build(Path root, String image) {
     public static final Build FORMER =
             new Build(TODAY.root.resolve("target/former"), TODAY.image.replaceFirst(":[^:/]*$", ":former"));
 
+    /** The release before this one; {@code .ci/former previous} builds it. */
+    public static final Build PREVIOUS =
+            new Build(TODAY.root.resolve("target/previous"), TODAY.image.replaceFirst(":[^:/]*$", ":previous"));
+
+    /** Whether the previous release was built: for the condition of a test. */
+    public static boolean hasPrevious() {
+        return Files.exists(PREVIOUS.root.resolve("target/quarkus-app/quarkus-run.jar"));
+    }
+
     /** Whether the former version was built: for the condition of a test. */
     public static boolean hasFormer() {
         return Files.exists(FORMER.root.resolve("target/quarkus-app/quarkus-run.jar"));

@@ -58,6 +58,12 @@ public final class Stage implements BeforeAllCallback, AfterTestExecutionCallbac
         return this;
     }
 
+    /** Installs the daemon of the previous release, until {@link #upgrade}. */
+    public Stage previous() {
+        build = Build.PREVIOUS;
+        return this;
+    }
+
     /** Leaves the daemon's page and health closed to the network, as is the default. */
     public Stage withoutAccessFromTheNetwork() {
         settings.remove(OPEN);

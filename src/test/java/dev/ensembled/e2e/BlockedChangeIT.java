@@ -1,0 +1,197 @@
+package dev.ensembled.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.ensembled.e2e.harness.Ensemble;
+import dev.ensembled.e2e.harness.EnsembleFile;
+import dev.ensembled.e2e.harness.FixedStorage;
+import dev.ensembled.e2e.harness.Ledger;
+import dev.ensembled.e2e.harness.Stage;
+import dev.ensembled.e2e.harness.TestCluster;
+import dev.ensembled.e2e.harness.VolumeClaims;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A change that waits, fails or is rejected, while pods and disks are lost: docs/invariants.md, rules 13 and 14. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class BlockedChangeIT {
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    private static final String BAD_IMAGE = "image: docker.io/library/zookeeper:no-such-version";
+    private static final String APPROVAL = "rollout: {settle: 2s, progressDeadline: 2m, approval: Always}";
+
+    @RegisterExtension
+    static final Stage STAGE = new Stage("pending").setting("ENSEMBLED_JVM_OPTIONS=any");
+
+    private static FixedStorage storage;
+    private static EnsembleFile file;
+    private static Ensemble ensemble;
+
+    @BeforeAll
+    static void create() {
+        storage = new FixedStorage(STAGE.client(), STAGE.namespace());
+        file = sized(STAGE.file("pinot", 3), "1Gi")
+                .with("jvm: {heap: 128Mi, options: ['-XX:ErrorFile=/tmp/crash.log']}")
+                .with("rollout: {settle: 2s, progressDeadline: 2m}");
+        ensemble = STAGE.create(file);
+    }
+
+    @AfterAll
+    static void deleteStorageClass() {
+        storage.close();
+    }
+
+    @Test
+    @Order(1)
+    void unapprovedPushReachesNoPod() {
+        // Given a push of an image that does not exist, which nobody approves
+        String revision = ensemble.statefulSet().getStatus().getUpdateRevision();
+        STAGE.awaitGate(ensemble, STAGE.push(file.with(APPROVAL).with(BAD_IMAGE)), "approval");
+        assertThat(ensemble.reason("ReleasePending")).isEqualTo("Approval");
+
+        // When two pods are lost, then they come back as they were
+        comeBackOn(revision, () -> STAGE.deleteAtOnce(ensemble.followers()));
+
+        // When the StatefulSet is deleted with all pods, then it comes back as it was, too
+        comeBackOn(
+                revision, () -> STAGE.client().resource(ensemble.statefulSet()).delete());
+
+        // When the push is reverted, then no server restarts for that, and nothing of it is left
+        Map<String, String> uids = ensemble.pods().uids();
+        STAGE.awaitSettled(ensemble, STAGE.push(file));
+        assertThat(ensemble.pods().uids()).isEqualTo(uids);
+        assertThat(ensemble.condition("ReleasePending")).isEmpty();
+        assertThat(STAGE.client()
+                        .configMaps()
+                        .inNamespace(STAGE.namespace())
+                        .withName("pinot-config-released")
+                        .get())
+                .isNull();
+    }
+
+    @Test
+    @Order(2)
+    void lostDiskIsReplacedWhileAnExpansionIsRejected() {
+        // Given a larger size on a class that cannot expand
+        STAGE.push(sized(file, "2Gi"));
+        assertThat(STAGE.awaitStalled(ensemble, "RefusedByApi")).contains("resize");
+
+        followerLosesItsDiskAndRejoins("resize");
+
+        STAGE.awaitSettled(ensemble, STAGE.push(file));
+        assertThat(ensemble.condition("ChangeRejected")).isEmpty();
+    }
+
+    @Test
+    @Order(3)
+    void lostPodComesBackOnTheTestedRevisionWhileTheNewOneFails() {
+        // Given a released image with which the first server does not start
+        String tested = ensemble.statefulSet().getStatus().getUpdateRevision();
+        STAGE.push(file.with(BAD_IMAGE));
+        await("withdrawn")
+                .atMost(TIMEOUT)
+                .until(() -> !ensemble.events("WithdrewRevision").isEmpty()
+                        && ensemble.statefulSet()
+                                .getStatus()
+                                .getUpdateRevision()
+                                .equals(tested));
+
+        // When another pod is lost, then the two are a quorum again
+        String lost = ensemble.followers().get(0);
+        String uid = ensemble.pods().uids().get(lost);
+        STAGE.deleteAtOnce(List.of(lost));
+        await("a quorum")
+                .atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> !uid.equals(ensemble.pods().uids().get(lost))
+                        && ensemble.pods().now().get(lost).ready());
+        assertThat(ensemble.pods().now().get(lost).revision()).isEqualTo(tested);
+
+        // When the push is reverted, then the failed server heals
+        STAGE.awaitSettled(ensemble, STAGE.push(file));
+        assertThat(ensemble.statefulSet().getStatus().getUpdateRevision()).isEqualTo(tested);
+    }
+
+    @Test
+    @Tag("long")
+    @Order(4)
+    void lostDiskIsReplacedWhileADowngradeIsRefused() {
+        STAGE.push(file.with("version: 3.8.6").voters(5));
+        STAGE.awaitStalled(ensemble, "Refused");
+
+        followerLosesItsDiskAndRejoins("spec.allow.downgrade");
+
+        assertThat(ensemble.versions().values()).containsOnly(TestCluster.zooKeeperVersion());
+        STAGE.awaitSettled(ensemble, STAGE.push(file));
+    }
+
+    @Test
+    @Tag("long")
+    @Order(5)
+    void lostDiskIsReplacedAfterAStricterPolicyMadeTheSpecInvalid() {
+        TestCluster.kubectl(
+                        "set",
+                        "env",
+                        "--namespace",
+                        STAGE.namespace(),
+                        "deployment/ensembled",
+                        "ENSEMBLED_JVM_OPTIONS=safe")
+                .run();
+        STAGE.awaitStalled(ensemble, "InvalidSpec");
+
+        followerLosesItsDiskAndRejoins("ErrorFile");
+    }
+
+    private static EnsembleFile sized(EnsembleFile small, String size) {
+        return small.with("storage: {size: %s, storageClassName: %s}".formatted(size, storage.className()));
+    }
+
+    private static void comeBackOn(String revision, Runnable loss) {
+        Map<String, String> before = ensemble.pods().uids();
+        loss.run();
+        await("all serve again")
+                .atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> !ensemble.pods().uids().equals(before)
+                        && ensemble.servesAtNewestRevision()
+                        && ensemble.status("rollout", "gate").equals("approval"));
+        assertThat(ensemble.pods().now().values())
+                .allSatisfy(pod -> assertThat(pod.revision()).isEqualTo(revision));
+    }
+
+    private static void followerLosesItsDiskAndRejoins(String rejection) {
+        try (Ledger ledger = Ledger.open(ensemble.clientAddress())) {
+            await("enough is written").atMost(TIMEOUT).until(() -> ledger.size() > 50);
+            String victim = ensemble.followers().get(0);
+            VolumeClaims volumes = new VolumeClaims(STAGE.client(), STAGE.namespace(), ensemble.name());
+
+            // When a follower loses its disk, then the status has both facts
+            volumes.delete(volumes.claim(victim));
+            STAGE.deleteAtOnce(List.of(victim));
+            await("both facts").atMost(TIMEOUT).untilAsserted(() -> assertThat(ensemble.message("Stalled"))
+                    .contains(rejection, "Meanwhile", "member"));
+
+            // And it is removed, and votes again with every write
+            await("removed")
+                    .atMost(TIMEOUT)
+                    .until(() -> ensemble.status("voters").split(",", -1).length == 2);
+            await("a voter again")
+                    .atMost(TIMEOUT)
+                    .until(() -> ensemble.status("voters").equals("[1, 2, 3]")
+                            && ensemble.followers().size() == 2);
+            ledger.stop();
+            assertThat(ledger.missingFrom(ensemble.pods().addresses().values())).isEmpty();
+            assertThat(ensemble.pods().now()).hasSize(3);
+            assertThat(ensemble.message("ChangeRejected")).contains(rejection);
+        }
+    }
+}

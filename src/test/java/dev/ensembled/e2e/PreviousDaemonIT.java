@@ -1,0 +1,80 @@
+package dev.ensembled.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.ensembled.e2e.harness.Ensemble;
+import dev.ensembled.e2e.harness.EnsembleFile;
+import dev.ensembled.e2e.harness.RollFigures;
+import dev.ensembled.e2e.harness.RollUnderLoad;
+import dev.ensembled.e2e.harness.Stage;
+import dev.ensembled.e2e.harness.VolumeClaims;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Today's daemon takes over a change that waits, whose pod template the previous release has written already. */
+@Tag("long")
+@EnabledIf(
+        value = "dev.ensembled.e2e.harness.Build#hasPrevious",
+        disabledReason =
+                "the previous release is not in target/previous: .ci/former previous builds it from the history")
+class PreviousDaemonIT {
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+
+    @RegisterExtension
+    static final Stage STAGE = new Stage("previous").previous();
+
+    @Test
+    void unapprovedTemplateIsWithdrawnAndTheNextPushRolls() {
+        // Given an image that does not exist, which nobody approves
+        EnsembleFile file = STAGE.file("solr", 3).with("rollout: {settle: 2s, progressDeadline: 2m}");
+        Ensemble ensemble = STAGE.create(file);
+        String tested = ensemble.statefulSet().getStatus().getUpdateRevision();
+        STAGE.awaitGate(
+                ensemble,
+                STAGE.push(file.with("rollout: {settle: 2s, progressDeadline: 2m, approval: Always}")
+                        .with("image: docker.io/library/zookeeper:no-such-version")),
+                "approval");
+        assertThat(ensemble.statefulSet().getStatus().getUpdateRevision()).isNotEqualTo(tested);
+
+        // When the daemon is upgraded, then a lost pod comes back as it was
+        STAGE.upgrade();
+        await("withdrawn")
+                .atMost(TIMEOUT)
+                .until(() ->
+                        ensemble.statefulSet().getStatus().getUpdateRevision().equals(tested));
+        Map<String, String> uids = ensemble.pods().uids();
+        STAGE.deleteAtOnce(List.of(ensemble.followers().get(0)));
+        await("back")
+                .atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> !ensemble.pods().uids().equals(uids) && ensemble.servesAtNewestRevision());
+
+        // When a disk is lost, then its server joins again, with the start script of the previous release
+        String victim = ensemble.followers().get(0);
+        VolumeClaims volumes = new VolumeClaims(STAGE.client(), STAGE.namespace(), ensemble.name());
+        volumes.delete(volumes.claim(victim));
+        STAGE.deleteAtOnce(List.of(victim));
+        await("removed").atMost(TIMEOUT).until(() -> !ensemble.status("voters").equals("[1, 2, 3]"));
+        await("a voter again")
+                .atMost(TIMEOUT)
+                .until(() -> ensemble.status("voters").equals("[1, 2, 3]") && ensemble.servesAtNewestRevision());
+        assertThat(ensemble.statefulSet().getStatus().getUpdateRevision()).isEqualTo(tested);
+
+        // When an ordinary change is pushed, then it rolls with one leader change and loses no write
+        try (RollUnderLoad load = new RollUnderLoad(ensemble.pods(), ensemble.clientAddress())) {
+            load.begin();
+            STAGE.awaitSettled(ensemble, STAGE.push(file.maxClientConnections(71)));
+
+            RollFigures figures = load.end();
+            assertThat(figures.pods().order()).hasSize(3).doesNotHaveDuplicates();
+            assertThat(figures.leaders().leaderChanges()).isEqualTo(1);
+            assertThat(figures.missing()).isEmpty();
+        }
+    }
+}
