@@ -24,8 +24,8 @@ public record ClosedGate(Gate gate, boolean stalled, String reason, Instant sinc
                 .or(() -> result.decision()
                         .closedGate()
                         .map(gate -> new Found(gate, result.decision().reason())));
-        return found.map(
-                closed -> new ClosedGate(closed.gate(), stallsBesideARejection(result.status()), closed.reason(), now));
+        boolean stalled = result.decision().isStalled() || stallsBesideARejection(result.status());
+        return found.map(closed -> new ClosedGate(closed.gate(), stalled, closed.reason(), now));
     }
 
     /** Whether the ensemble is stalled for another reason than a rejected change, which stalls it whichever gate is closed. */

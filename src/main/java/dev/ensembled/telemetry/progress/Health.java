@@ -146,7 +146,7 @@ final class Health {
         rejected.ends(rejection.isEmpty(), now)
                 .ifPresent(took -> changes.accept(to -> to.rejectionEnded(subject, took)));
 
-        Optional<ClosedGate> stall = closed.filter(ClosedGate::stalled);
+        Optional<ClosedGate> stall = closed.filter(gate -> ClosedGate.stallsBesideARejection(status));
         if (stalled.isNews(stall.map(gate -> Set.of(gate.gate().toString())).orElse(Set.of()), now)) {
             stalledAt = stall.map(ClosedGate::gate);
             changes.accept(to -> to.stalled(subject, stall.orElseThrow()));

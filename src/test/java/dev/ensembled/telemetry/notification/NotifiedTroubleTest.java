@@ -10,6 +10,7 @@ import dev.ensembled.reconciler.cycle.ReconcileCycle.Attempt;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.history.History;
 import dev.ensembled.reconciler.observed.Observed;
+import dev.ensembled.reconciler.observed.Rejections;
 import dev.ensembled.reconciler.report.StatusReport;
 import dev.ensembled.reconciler.rollout.Decision;
 import dev.ensembled.reconciler.rollout.Gate;
@@ -60,6 +61,27 @@ class NotifiedTroubleTest {
                         "waits: approval",
                         "degraded: member 2 is not healthy (crashed, not ready)",
                         "healthy again after 60 s");
+    }
+
+    @Test
+    void rejectedChangeAndMemberThatIsDownAreEachReportedOnce() {
+        Decision refused = new Decision.Refused("no downgrade");
+        see(rejected(healthy()), refused, MINUTE);
+        see(rejected(crashed()), DOWN, MINUTE);
+        see(rejected(crashed()), CRASHING, MINUTE);
+        see(rejected(healthy()), refused, MINUTE);
+        restartDaemon();
+        generation++;
+        see(healthy(), DONE, CYCLE);
+
+        assertThat(texts())
+                .containsExactly(
+                        "change rejected: no downgrade",
+                        "degraded: member 2 is not healthy (crashed, not ready)",
+                        "stalled: member 2 is not running",
+                        "healthy again after 120 s",
+                        "no longer stalled (member-crashing)",
+                        "change no longer rejected after 240 s");
     }
 
     @Test
@@ -200,6 +222,10 @@ class NotifiedTroubleTest {
 
     private static Scene crashed() {
         return healthy().member(2).crashed().scene();
+    }
+
+    private static Scene rejected(Scene scene) {
+        return scene.rejections(new Rejections(Optional.empty(), Optional.of("no downgrade"), List.of()));
     }
 
     private static Decision waitsAt(Gate gate) {
