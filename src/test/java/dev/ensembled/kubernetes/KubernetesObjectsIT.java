@@ -350,7 +350,7 @@ class KubernetesObjectsIT extends FormedEnsembleFixture {
     @Test
     void unusedConfigMapIsSurplusAndIsDeleted() {
         Desired other = desired("kafka", SPEC.replace("'2'", "'3'"));
-        Observed seen = platform.observe(other, FORMED, ReadMode.CACHED);
+        Observed seen = TestNamespace.released(platform.observe(other, FORMED, ReadMode.CACHED));
         assertThat(seen.objects().stream()
                         .filter(object -> object.kind().equals("ConfigMap"))
                         .map(ObjectState::state))

@@ -93,7 +93,18 @@ final class TestNamespace implements AutoCloseable {
     /** The step that brings every object to its desired state. */
     static Step.Apply apply(Desired desired, Observed seen) {
         return new Step.Apply(
-                seen.objects(), Situation.of(desired, seen, Instant.now()).replicas(), 1, true);
+                released(seen).objects(),
+                Situation.of(desired, seen, Instant.now()).replicas(),
+                1,
+                true);
+    }
+
+    /** The observation with the objects as a release compares them. */
+    static Observed released(Observed seen) {
+        return seen.revisions()
+                .unreleased()
+                .map(unreleased -> seen.withObjects(unreleased.objects()))
+                .orElse(seen);
     }
 
     /** What the servers report. */

@@ -135,11 +135,13 @@ class LocalPlatformTest {
         // When the spec changes, the server is outdated; and when the spec is applied, no server stops
         Desired changed = desired(1, 0, Map.of("syncLimit", "7"));
         Observed outdated = ensemble.observe(changed);
-        assertThat(outdated.objects()).singleElement().satisfies(object -> {
-            assertThat(object.state()).isEqualTo(State.OUTDATED);
-            assertThat(object.fields()).containsExactly("config.syncLimit");
-        });
-        assertThat(outdated.target()).isEmpty();
+        assertThat(outdated.revisions().unreleased().orElseThrow().objects())
+                .singleElement()
+                .satisfies(object -> {
+                    assertThat(object.state()).isEqualTo(State.OUTDATED);
+                    assertThat(object.fields()).containsExactly("config.syncLimit");
+                });
+        assertThat(outdated.target()).isEqualTo(before.target());
         ensemble.apply(changed);
         Observed applied = ensemble.observe(changed);
         assertThat(member(applied, 1).instance().orElseThrow().uid()).isEqualTo(old.uid());

@@ -61,9 +61,9 @@ final class Change {
                 .or(() -> VolumeGrowth.finish(situation))
                 .or(() -> GateCheck.firstClosed(SECRETS, situation))
                 .or(() -> situation.plan().restarts().stream().findFirst().map(next -> restart(situation, next)))
-                .or(() -> Rejection.any(situation))
                 .or(() -> VolumeReplacement.next(situation))
                 .or(() -> Reconfiguration.closePlainPort(situation))
+                .or(() -> Rejection.any(situation))
                 .orElseGet(Decision.Done::new);
     }
 
