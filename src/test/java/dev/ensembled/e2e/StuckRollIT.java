@@ -177,30 +177,27 @@ class StuckRollIT {
 
     @Test
     @Order(4)
-    void refusedPodStopsTheRolloutAndARevertHealsIt() {
+    void templateWhosePodsAreRefusedIsNotReleased() {
         Map<String, String> uids = ensemble.pods().uids();
         try (RollUnderLoad load = new RollUnderLoad(ensemble.pods(), ensemble.clientAddress())) {
             load.begin();
             Instant start = Instant.now();
             // When pods are wanted that the API server's admission refuses
             STAGE.push(file.with("podTemplate: {spec: {priorityClassName: no-such-class}}"));
-            // Then the ensemble stalls with the message of that refusal, and one follower is gone
-            String message = STAGE.awaitStalled(ensemble, "MemberMissing");
+            // Then the ensemble stalls with the message of that refusal, and keeps its pods and its template
+            String message = STAGE.awaitStalled(ensemble, "RefusedByApi");
             Duration untilStalled = Duration.between(start, Instant.now());
             assertThat(message).contains("no PriorityClass with name no-such-class");
-            List<String> takenDown = ensemble.pods().since(start).order();
-            assertThat(takenDown).hasSize(1).doesNotContain(load.leader());
+            assertThat(ensemble.servesAtNewestRevision()).isTrue();
             STAGE.nothingRestartsFor(Duration.ofSeconds(4), ensemble);
-            // When it is reverted, then that pod is created again
+            // When it is reverted, then no server has left
             Instant reverted = Instant.now();
             STAGE.awaitSettled(ensemble, STAGE.push(file));
             RollFigures figures = load.end();
-            assertThat(figures.pods().order()).isEqualTo(takenDown);
-            uids.remove(takenDown.get(0));
-            assertThat(ensemble.pods().uids()).containsAllEntriesOf(uids);
+            assertThat(ensemble.pods().uids()).isEqualTo(uids);
             assertThat(figures.missing()).isEmpty();
             assertThat(figures.leaders().leaderChanges()).isZero();
-            report("Stuck roll: MemberMissing", message, untilStalled, reverted);
+            report("Stuck roll: RefusedByApi", message, untilStalled, reverted);
         }
     }
 

@@ -33,6 +33,7 @@ public final class KubernetesSteps {
     private final Disruptions disruptions;
     private final StatefulSetOperations statefulSets;
     private final Adoption adoption;
+    private final NextPod nextPod;
 
     public KubernetesSteps(
             KubernetesClient client,
@@ -48,6 +49,7 @@ public final class KubernetesSteps {
         this.changes = new ObjectChanges(client, writes, conflict);
         this.disruptions = new Disruptions(client, writes);
         this.statefulSets = new StatefulSetOperations(client, writes);
+        this.nextPod = new NextPod(client);
         this.adoption = new Adoption(client, writes, changes, statefulSets);
     }
 
@@ -101,7 +103,10 @@ public final class KubernetesSteps {
             if (!step.releases()) {
                 return changes.apply(names, shapes.released(desired, shape), step.objects());
             }
-            Outcome released = changes.apply(names, Manifests.of(desired, shape), step.objects());
+            Manifests wanted = Manifests.of(desired, shape);
+            Outcome admitted =
+                    nextPod.tryRelease(names, wanted.statefulSet().getSpec().getTemplate());
+            Outcome released = admitted.isApplied() ? changes.apply(names, wanted, step.objects()) : admitted;
             return released.isApplied() ? changes.deleteCopyOfTemplate(names) : released;
         }
 

@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.Optional;
@@ -26,7 +27,30 @@ record NextPod(KubernetesClient client) {
      * accepted pod is answered with a conflict: admission comes before the check of the name.
      */
     Outcome tryCreation(ObjectNames names, Pod present) {
-        Optional<StatefulSet> set = new FreshObjects(client).statefulSet(names);
+        return tryCreation(names, new FreshObjects(client).statefulSet(names), present);
+    }
+
+    /** Asks the same for a pod template that is about to be released: with one that admission refuses, no pod that is lost would come back. */
+    Outcome tryRelease(ObjectNames names, PodTemplateSpec template) {
+        FreshObjects fresh = new FreshObjects(client);
+        Optional<StatefulSet> set = fresh.statefulSet(names).map(live -> new StatefulSetBuilder(live)
+                .editSpec()
+                .withTemplate(template)
+                .endSpec()
+                .build());
+        // The pods of a list are reduced, and a quota is judged by the resources of the present one.
+        return fresh.pods(names).stream()
+                .filter(pod -> !pod.isMarkedForDeletion())
+                .findFirst()
+                .map(pod -> client.pods()
+                        .inNamespace(names.id().namespace())
+                        .withName(pod.getMetadata().getName())
+                        .get())
+                .map(present -> tryCreation(names, set, present))
+                .orElseGet(Outcome.Applied::new);
+    }
+
+    private Outcome tryCreation(ObjectNames names, Optional<StatefulSet> set, Pod present) {
         try {
             set.ifPresent(found -> client.raw(
                     "/api/v1/namespaces/" + names.id().namespace() + "/pods?dryRun=All",

@@ -4,6 +4,8 @@ import dev.ensembled.reconciler.cycle.ReconcileCycle;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Revision;
+import dev.ensembled.reconciler.rollout.Decision;
+import dev.ensembled.reconciler.rollout.Situation;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import java.time.Instant;
 import java.util.List;
@@ -62,6 +64,12 @@ public record Forecast(List<ForecastStep> steps, Ending ending) {
             Revision wanted,
             Instant now,
             UnaryOperator<Observed> changedEffect) {
+        // Repairs go on beside a refused spec, but they are not what its push would do.
+        Optional<Decision> refusal = Situation.of(Desired.of(accepted), observed.withStatus(accepted.status()), now)
+                .refusal();
+        if (refusal.isPresent()) {
+            return new Forecast(List.of(), new Ending.Refused(refusal.get().reason()));
+        }
         ForecastClock clock = new ForecastClock(now);
         ForecastPlatform platform = new ForecastPlatform(observed, wanted, clock, changedEffect);
         ReconcileCycle cycle =

@@ -4,6 +4,7 @@ import dev.ensembled.reconciler.observed.CertificateInUse;
 import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Observed;
+import dev.ensembled.reconciler.observed.Revision;
 import dev.ensembled.reconciler.rollout.Decision;
 import dev.ensembled.reconciler.rollout.Rejection;
 import dev.ensembled.reconciler.rollout.Release;
@@ -107,19 +108,14 @@ final class Conditions {
     /** Another push begins the condition anew. */
     private Optional<Condition> releasePending(Situation situation) {
         return Release.heldBy(situation).map(gate -> {
-            String revision =
-                    Release.digest(situation.observed().revisions().wanted().orElseThrow());
-            String since = before.stream()
-                    .filter(last -> last.type().equals(Release.PENDING)
-                            && last.message().contains(revision))
-                    .map(Condition::lastTransitionTime)
-                    .findFirst()
-                    .orElse(now);
+            Revision wanted = situation.observed().revisions().wanted().orElseThrow();
+            String since = Release.pendingSince(situation, wanted).orElse(now);
             return new Condition(
                     Release.PENDING,
                     "True",
                     gate.accept(TEXT).reason(),
-                    "the pod template " + revision + " is not released, so no pod gets it: " + gate.reason(),
+                    "the pod template " + Release.digest(wanted) + " is not released, so no pod gets it: "
+                            + gate.reason(),
                     since,
                     generation);
         });

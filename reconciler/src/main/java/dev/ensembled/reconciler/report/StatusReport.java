@@ -229,7 +229,8 @@ public final class StatusReport {
     /** A change that waits for a person may be the fix for a member that failed after its push. */
     private String waitingRelease(Decision.Stalled stalled) {
         return Release.heldBy(situation)
-                .filter(gate -> stalled.gate().toString().startsWith("member-"))
+                .filter(gate -> stalled.gate() == Gate.SANITY_TEST
+                        || stalled.gate().toString().startsWith("member-"))
                 .filter(gate -> gate.closedGate().orElseThrow().waitsFor() == WaitsFor.PEOPLE)
                 .map(gate -> ". A pushed change is not released yet: " + gate.reason())
                 .orElse("");

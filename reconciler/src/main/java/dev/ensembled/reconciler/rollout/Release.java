@@ -10,9 +10,11 @@ import dev.ensembled.reconciler.observed.Revision;
 import dev.ensembled.reconciler.observed.Revisions;
 import dev.ensembled.reconciler.plan.Plan;
 import dev.ensembled.reconciler.plan.Plan.OutdatedMember;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -66,7 +68,9 @@ public final class Release {
      */
     static Optional<Decision> saveData(Situation situation) {
         boolean isStuck = situation.observed().leader().isPresent()
-                && situation.counted().stream().anyMatch(situation::isPastDeadline);
+                && situation.counted().stream()
+                        .anyMatch(member -> situation.isPastDeadline(member)
+                                || FailingSanityTest.keepsFailingThrough(situation, member));
         return heldBy(situation)
                 .filter(gate -> isStuck && gate.closedGate().orElseThrow() == Gate.BACKUP)
                 .flatMap(gate -> Upgrade.backup(situation))
@@ -204,7 +208,7 @@ public final class Release {
 
     /** A paused rollout replaces only instances that never started. */
     private boolean isFix() {
-        Instant pushed = pendingSince();
+        Instant pushed = pendingSince(situation, revision).map(Instant::parse).orElse(situation.now());
         return others().stream()
                 .filter(member -> hasFailed(member) && !member.isUnknown() && !member.lostItsData())
                 .filter(member -> situation.pause().isEmpty()
@@ -215,14 +219,20 @@ public final class Release {
                 .anyMatch(since -> !since.isAfter(pushed));
     }
 
-    private Instant pendingSince() {
+    /**
+     * Returns since when this revision has waited, by the status; empty if it was just pushed. That takes both a new spec and a new template: a template
+     * also changes with a Secret, and a spec with what no pod depends on.
+     */
+    public static Optional<String> pendingSince(Situation situation, Revision revision) {
         return situation
                 .observed()
                 .status()
                 .condition(PENDING)
-                .filter(condition -> condition.message().contains(digest(revision)))
-                .map(condition -> Instant.parse(condition.lastTransitionTime()))
-                .orElse(situation.now());
+                .filter(condition -> condition.message().contains(digest(revision))
+                        || Objects.equals(
+                                condition.observedGeneration(),
+                                situation.desired().generation()))
+                .map(Condition::lastTransitionTime);
     }
 
     private Optional<Instant> downSince(Member member) {

@@ -1,5 +1,6 @@
 package dev.ensembled.reconciler.rollout;
 
+import dev.ensembled.reconciler.desired.ObjectNames;
 import dev.ensembled.reconciler.observed.ObjectState;
 import dev.ensembled.reconciler.observed.ObjectState.State;
 import dev.ensembled.reconciler.observed.Observed;
@@ -67,8 +68,8 @@ final class Repair {
     }
 
     /**
-     * Restores what servers and clients need, apart from the objects of a change. A NetworkPolicy that does not exist may be new in the spec, and
-     * so may the pod template of a StatefulSet that does not exist.
+     * Restores what servers and clients need, apart from the objects of a change. The pod template of a StatefulSet that does not exist may be
+     * new in the spec.
      */
     private static Optional<Decision> restoreObjects(Situation situation) {
         Observed observed = situation.observed();
@@ -79,9 +80,23 @@ final class Repair {
         List<ObjectState> damaged = situation.plan().objects().stream()
                 .filter(object -> object.isWorkload()
                         ? mayWriteWorkload && (lacksReplicas || object.state() == State.DRIFTED)
-                        : object.state() == State.DRIFTED && !object.kind().equals("NetworkPolicy"))
+                        : isNeeded(situation, object))
                 .toList();
-        return situation.applying(damaged, false, "objects were changed or deleted");
+        return situation.applying(damaged, false, "the servers need these objects");
+    }
+
+    /** Certificates are renewed, and the released template is copied, whatever the spec is. A NetworkPolicy that does not exist may be new in it. */
+    private static boolean isNeeded(Situation situation, ObjectState object) {
+        return switch (object.kind()) {
+            case "NetworkPolicy" -> false;
+            case "Secret" ->
+                object.state() == State.DRIFTED
+                        || !situation.observed().certificates().isEmpty();
+            default ->
+                object.state() == State.DRIFTED
+                        || object.name()
+                                .equals(ObjectNames.of(situation.desired()).releasedTemplate());
+        };
     }
 
     /**

@@ -102,7 +102,9 @@ public final class Upgrade {
         // While no server answers, only the status tells whether this is an upgrade.
         boolean ranAlready = situation.serving().isEmpty()
                 && wanted.equals(situation.observed().status().memory().version());
-        if (alreadyStarted || ranAlready || situation.plan().restarts().isEmpty()) {
+        if (alreadyStarted
+                || ranAlready
+                || (situation.isReleased() && situation.plan().restarts().isEmpty())) {
             return Optional.empty();
         }
         boolean hasBackups = situation.desired().spec().backup() != null

@@ -78,6 +78,8 @@ public final class ModelBackups implements BackupJobs {
     @Override
     public Backups observe(Desired desired, EnsembleStatus status) {
         goOn();
+        // As the daemon does, for a resource that was created again without its status.
+        fill = fill.filter(job -> status.memory().restoring() != null);
         BackupStatus known = new BackupStatus(
                 kept,
                 running.map(job -> Instant.ofEpochMilli(job.since()).toString()).orElse(null),
