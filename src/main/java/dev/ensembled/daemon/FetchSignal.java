@@ -8,6 +8,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jboss.logging.Logger;
 
 /** Handles SIGHUP as a hint that there may be a new commit, unless it says that the terminal of the daemon was closed. */
@@ -29,14 +30,14 @@ final class FetchSignal {
      * reference to it causes a compiler warning that cannot be suppressed; hence the reflection.
      */
     static void listen(Runnable fetch) {
-        boolean inTerminal = hasTerminal();
+        AtomicBoolean inTerminal = watchTerminal();
         try {
             Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> handler = Class.forName("sun.misc.SignalHandler");
             Object relay = Proxy.newProxyInstance(
                     FetchSignal.class.getClassLoader(), new Class<?>[] {handler}, (proxy, method, arguments) -> {
                         fetch.run();
-                        if (inTerminal) {
+                        if (inTerminal.get()) {
                             endIfTerminalCloses();
                         }
                         return null;
@@ -48,6 +49,27 @@ final class FetchSignal {
                     .with(LogKey.REASON, e)
                     .warn(LOG);
         }
+    }
+
+    /** Returns whether there is a terminal, or was one a moment ago. A daemon that was disowned outlives its terminal, and SIGHUP is a hint again. */
+    private static AtomicBoolean watchTerminal() {
+        AtomicBoolean recent = new AtomicBoolean(hasTerminal());
+        Thread watch = new Thread(
+                () -> {
+                    try {
+                        while (hasTerminal()) {
+                            Thread.sleep(CLOSING.toMillis());
+                        }
+                        Thread.sleep(CLOSING.toMillis());
+                        recent.set(false);
+                    } catch (InterruptedException e) {
+                        Thread.currentThread().interrupt();
+                    }
+                },
+                "terminal-watch");
+        watch.setDaemon(true);
+        watch.start();
+        return recent;
     }
 
     /** Each signal is handled in a thread of its own, so this delays no other one. */

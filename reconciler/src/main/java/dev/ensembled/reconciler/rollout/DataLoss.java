@@ -38,7 +38,20 @@ final class DataLoss {
                 }
             }
         }
-        return unrecoverable(situation);
+        return unrecoverable(situation).or(() -> askedInSpiteOfARemedy(situation));
+    }
+
+    /** A damaged file can look like a cause that has a remedy. No restore is offered then, but a person may still ask for one. */
+    private static Optional<Decision> askedInSpiteOfARemedy(Situation situation) {
+        Set<Integer> others = situation.counted().stream()
+                .filter(member -> !member.lostItsData() && !UnavailableMember.needsRepair(situation, member))
+                .map(Member::id)
+                .collect(toSet());
+        boolean isLost = situation.isBootstrapped()
+                && situation.serving().isEmpty()
+                && situation.counted().stream().anyMatch(member -> UnavailableMember.needsRepair(situation, member))
+                && !Quorum.of(situation.members()).isFormedBy(others);
+        return isLost ? Restoration.asked(situation) : Optional.empty();
     }
 
     /** Why a member that lost its data is not removed from the membership yet; empty if no gate is closed. */

@@ -4,6 +4,7 @@ import dev.ensembled.reconciler.desired.CanonicalJson;
 import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Member.HostPort;
+import dev.ensembled.reconciler.observed.Revisions;
 import dev.ensembled.reconciler.observed.Server;
 import dev.ensembled.reconciler.plan.EffectiveState;
 import dev.ensembled.reconciler.plan.Plan.OutdatedMember;
@@ -56,12 +57,25 @@ public final class Upgrade {
         boolean tagIsWrong = byImage.get(true).stream()
                 .flatMap(member -> member.server().serving().stream())
                 .anyMatch(serving -> runs(serving, spec.version()));
-        return byImage.get(false).isEmpty() || tagIsWrong
+        // While there is no pod, as during a restore, the pod template tells which image the servers had.
+        boolean changesImage = situation.observed().instances().isEmpty()
+                ? !situation.isReleased() && !isImageOfTemplate(situation)
+                : !byImage.get(false).isEmpty();
+        return !changesImage || tagIsWrong
                 ? Optional.empty()
                 : Optional.of("spec.image has the tag " + tag.text() + ", and spec.version is " + spec.version()
                         + ". The rules for upgrades go by spec.version, so no server is restarted with this image: set"
                         + " spec.version to the ZooKeeper version of the image, or choose an image of " + spec.version()
                         + ". If the tag is not a ZooKeeper version, name the image by its digest alone");
+    }
+
+    private static boolean isImageOfTemplate(Situation situation) {
+        String aspect = RestartReason.IMAGE_CHANGED.aspect();
+        Revisions revisions = situation.observed().revisions();
+        return revisions
+                .target()
+                .map(target -> target.aspects().get(aspect))
+                .equals(revisions.wanted().map(wanted -> wanted.aspects().get(aspect)));
     }
 
     /** The registry does not matter, and admission may have replaced the tag by a digest when the pod was created. */

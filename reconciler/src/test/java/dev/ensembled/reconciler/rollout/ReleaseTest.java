@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ensembled.reconciler.Scene;
 import dev.ensembled.reconciler.observed.Instance.Problem;
 import dev.ensembled.reconciler.report.StatusReport;
+import dev.ensembled.reconciler.spec.model.BackupStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.Memory;
 import dev.ensembled.reconciler.spec.model.Requests;
 import dev.ensembled.reconciler.spec.model.RolloutSpec.Approval;
 import java.time.Instant;
@@ -124,6 +126,7 @@ class ReleaseTest {
 
         assertThat(next(scene.member(2).readySince(pushed.plusSeconds(5)).scene()))
                 .isEqualTo("member-out-of-memory");
+        assertThat(next(scene.pushed("changed-by-a-secret"))).isEqualTo("member-out-of-memory");
         assertThat(next(scene.member(2).readySince(pushed.minusSeconds(5)).scene()))
                 .isEqualTo(RELEASE);
     }
@@ -137,5 +140,20 @@ class ReleaseTest {
                         .readySince(Scene.NOW.minusSeconds(3))
                         .scene()))
                 .isEqualTo("member-down");
+    }
+
+    @Test
+    void upgradeWaitsForItsBackupAlsoWhileNoPodExists() {
+        Scene scene = Scene.of(3)
+                .backups(BackupStatus.NONE)
+                .memory(Memory.NOTHING.running("3.8.6"))
+                .pushed("new");
+        for (int id = 1; id <= 3; id++) {
+            scene.member(id).withoutInstance();
+        }
+
+        assertThat(Release.heldBy(Situation.of(scene.desired(), scene.observed(), Scene.NOW))
+                        .flatMap(Decision::closedGate))
+                .contains(Gate.BACKUP);
     }
 }

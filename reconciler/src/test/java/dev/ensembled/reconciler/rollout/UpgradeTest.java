@@ -57,6 +57,20 @@ class UpgradeTest {
         assertThat(decide(dark.memory(Memory.NOTHING.running("3.8.6")))).isInstanceOf(Act.class);
     }
 
+    @Test
+    void imageOfAnotherVersionIsAlsoRefusedWhileNoPodExists() {
+        Scene scene = running("3.9.4", "3.9.4")
+                .spec(spec -> spec.image("zookeeper:3.9.5"))
+                .places(3)
+                .withoutTarget()
+                .pushed("new");
+        for (int id = 1; id <= 3; id++) {
+            scene.member(id).withoutInstance();
+        }
+
+        assertThat(decide(scene)).isInstanceOf(Refused.class);
+    }
+
     /** Servers of version 3.9.4 in pods with one image, and a spec of that version with another image. */
     private static Scene changingImage(String from, String to) {
         Scene scene = running("3.9.4", "3.9.4").spec(spec -> spec.image(to));
