@@ -7,10 +7,8 @@ import dev.ensembled.client.RolloutRequests;
 import dev.ensembled.client.Summary;
 import dev.ensembled.client.Summary.State;
 import dev.ensembled.reconciler.spec.model.BackupStatus;
-import dev.ensembled.reconciler.spec.model.EnsembleStatus.MemberStatus;
 import dev.ensembled.reconciler.spec.model.SafeText;
 import java.time.Clock;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -21,8 +19,8 @@ import picocli.CommandLine.Mixin;
         name = "backup",
         header = "Make a backup now, in addition to those of the schedule.",
         description = {
-            "A backup is made while the ensemble is settled. It is complete when a server has started from it and it is in its"
-                    + " destination.",
+            "A backup needs a leader, and waits while a server restarts. It is complete when a server has started from it and it is in"
+                    + " its destination.",
             "Sets the annotation ensembled.dev/back-up."
         },
         exitCodeListHeading = "%nExit codes:%n",
@@ -30,7 +28,7 @@ import picocli.CommandLine.Mixin;
             " 0:the backup is complete; with --no-wait: it was requested",
             " 1:it failed, or is not complete after the timeout, or the spec asks for no backups",
             " 2:invalid arguments",
-            " 3:it begins only after a person has acted: a member is away, and the ensemble stalled"
+            " 3:it begins only after a person has acted: the ensemble has no leader"
         },
         footerHeading = "%nExamples:%n",
         footer = {"  @|bold ensembled backup kafka -n streaming|@", "  @|bold ensembled backup kafka --no-wait|@"})
@@ -67,7 +65,7 @@ public final class BackupCommand extends NamedCommand {
 
     private int notMade(Ensembles ensembles, EnsembleResource last, boolean held) {
         int code = fail((held
-                        ? "the backup begins when all members are ready"
+                        ? "the backup begins when the ensemble has a leader"
                         : "not complete within " + waiting.timeout.toSeconds() + " s")
                 + "; it stays requested, and \"" + Program.name() + " backups " + ensembles.arguments(last.id())
                 + "\" shows it. The ensemble is " + Summary.of(last).title() + ": "
@@ -79,13 +77,12 @@ public final class BackupCommand extends NamedCommand {
         return begun(ensemble, token) && status(ensemble).running() == null;
     }
 
-    /** While all members are ready, the daemon makes the backup although a change waits. */
+    /** While there is a leader, the daemon makes the backup although a change waits or a member is down. */
     private static boolean isHeld(EnsembleResource ensemble, Optional<String> token) {
         State state = Summary.of(ensemble).state();
-        List<MemberStatus> members = ensemble.status().members();
-        boolean allReady =
-                !members.isEmpty() && members.stream().allMatch(member -> Boolean.TRUE.equals(member.ready()));
-        return !begun(ensemble, token) && !allReady && (state == State.STALLED || state == State.HELD);
+        return !begun(ensemble, token)
+                && ensemble.status().leader() == null
+                && (state == State.STALLED || state == State.HELD);
     }
 
     private static boolean begun(EnsembleResource ensemble, Optional<String> token) {

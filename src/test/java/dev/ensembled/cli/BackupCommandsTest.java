@@ -125,13 +125,13 @@ class BackupCommandsTest {
     }
 
     @Test
-    void backupDoesNotWaitForWhatAPersonHolds() {
+    void backupDoesNotWaitForAHeldEnsembleWithoutALeader() {
         report(BackupStatus.NONE, Optional.of(Gate.APPROVAL));
 
         CommandRun run = run("backup");
 
         assertThat(run.code()).isEqualTo(3);
-        assertThat(run.err()).contains("begins when all members are ready; it stays requested", "Held: approval");
+        assertThat(run.err()).contains("begins when the ensemble has a leader; it stays requested", "Held: approval");
         assertThat(run("backup", "--no-wait").code()).isZero();
         assertThat(run("backup", "--timeout", "soon").code()).isEqualTo(2);
     }

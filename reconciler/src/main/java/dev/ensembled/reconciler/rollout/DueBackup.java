@@ -1,6 +1,7 @@
 package dev.ensembled.reconciler.rollout;
 
 import dev.ensembled.reconciler.desired.Desired;
+import dev.ensembled.reconciler.observed.Instance.Problem;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.spec.model.Backup;
 import dev.ensembled.reconciler.spec.model.BackupSpec;
@@ -54,12 +55,25 @@ public final class DueBackup {
      */
     private static boolean isQuiet(Situation situation, Decision decision) {
         boolean isHeld = decision.isStalled()
+                || waitsForMembersThatCannotStart(situation, decision)
                 || decision.closedGate()
                         .filter(gate -> gate.waitsFor() == WaitsFor.PEOPLE
                                 || isLongHeld(gate, situation.observed(), situation.now()))
                         .isPresent();
         return decision.isDone()
                 || (isHeld && situation.observed().leader().isPresent() && !Restoration.isBegun(situation));
+    }
+
+    /** Such a member, as one for which there is no node, will not sync with the leader soon. */
+    private static boolean waitsForMembersThatCannotStart(Situation situation, Decision decision) {
+        return decision.closedGate().filter(Gate.MEMBER_DOWN::equals).isPresent()
+                && situation.counted().stream()
+                        .filter(member -> !member.isHealthy())
+                        .allMatch(member -> !member.lostItsData()
+                                && member.instance()
+                                        .filter(instance ->
+                                                instance.knownNotRunning() && instance.problem() != Problem.NONE)
+                                        .isPresent());
     }
 
     private static boolean isLongHeld(Gate gate, Observed observed, Instant now) {

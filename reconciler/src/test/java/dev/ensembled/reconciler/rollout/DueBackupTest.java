@@ -103,6 +103,9 @@ class DueBackupTest {
                 .backups(known(YESTERDAY));
 
         assertThat(due(degraded)).isPresent();
+        assertThat(due(degraded.member(2).readySince(Scene.NOW).scene()))
+                .as("before its progress deadline")
+                .isPresent();
         assertThat(due(degraded.member(3).crashed().member(1).looking().scene()))
                 .isEmpty();
     }
