@@ -36,6 +36,7 @@ public final class Oracle {
     private ClusterState state;
     private long observedAt;
     private int rejectedInARow;
+    private int takenInARow;
     private boolean fresh;
     private boolean dnsWasDown;
     private String testedFingerprint = "";
@@ -153,10 +154,13 @@ public final class Oracle {
         }
     }
 
-    /** Rule 13: rejected steps leave cycles to other decisions. No history has as many different ones at once. */
+    /** Rule 13: rejected steps leave cycles to other decisions. No history has as many at once, or takes as many steps without a wait. */
     public void tried(Optional<Outcome> outcome) {
         rejectedInARow = outcome.flatMap(Outcome::rejection).isPresent() ? rejectedInARow + 1 : 0;
         require(rejectedInARow < 10, "the daemon does nothing but repeat rejected steps");
+        takenInARow =
+                outcome.filter(ended -> ended.isApplied() || ended.isStale()).isPresent() ? takenInARow + 1 : 0;
+        require(takenInARow < 200, "the daemon takes steps without end");
     }
 
     /** After each event and each reconcile cycle. */
