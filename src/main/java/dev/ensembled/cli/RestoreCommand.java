@@ -12,9 +12,12 @@ import dev.ensembled.client.Summary;
 import dev.ensembled.client.Summary.State;
 import dev.ensembled.client.TargetException;
 import dev.ensembled.reconciler.spec.model.Backup;
+import dev.ensembled.reconciler.spec.model.BackupTime;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Memory;
 import dev.ensembled.reconciler.spec.model.Requests;
 import dev.ensembled.reconciler.spec.model.SafeText;
+import dev.ensembled.reconciler.spec.validation.Findings;
+import dev.ensembled.zookeeper.SubtreePart;
 import dev.ensembled.zookeeper.SubtreeReport;
 import dev.ensembled.zookeeper.SubtreeReport.Finding;
 import java.security.SecureRandom;
@@ -23,8 +26,10 @@ import java.util.HexFormat;
 import java.util.Optional;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** Brings back the data of a backup: all of it for an ensemble that lost its own, or a part of it into a running one. */
 @Command(
@@ -58,6 +63,7 @@ public final class RestoreCommand extends NamedCommand {
             names = "--backup",
             required = true,
             paramLabel = "TIME",
+            converter = TimeConverter.class,
             description =
                     "latest, or a time such as 2026-12-24T03:00:00Z, of which the newest backup until then is taken.")
     private String which;
@@ -70,6 +76,7 @@ public final class RestoreCommand extends NamedCommand {
                 names = "--path",
                 required = true,
                 paramLabel = "PATH",
+                converter = PathConverter.class,
                 description = "Znode to compare, with all below it, such as /kafka/config.")
         private String path;
 
@@ -78,6 +85,32 @@ public final class RestoreCommand extends NamedCommand {
 
         @Option(names = "--overwrite", description = "With --yes: also replace what differs.")
         private boolean overwrite;
+    }
+
+    static final class TimeConverter implements ITypeConverter<String> {
+        @Override
+        public String convert(String text) {
+            try {
+                return BackupTime.of(text);
+            } catch (IllegalArgumentException e) {
+                throw new TypeConversionException(Findings.oneLine(e.getMessage()));
+            }
+        }
+    }
+
+    /** Slashes that are missing at the beginning, doubled or at the end change no meaning. An empty text is not the root. */
+    static final class PathConverter implements ITypeConverter<String> {
+        @Override
+        public String convert(String text) {
+            if (text.isBlank()) {
+                throw new TypeConversionException("the path is empty, expected one such as /kafka/config");
+            }
+            String path = ("/" + text).replaceAll("/+", "/").replaceFirst("(?<=.)/$", "");
+            new SubtreePart(path, false, false).refusal().ifPresent(refusal -> {
+                throw new TypeConversionException(Findings.oneLine(refusal));
+            });
+            return path;
+        }
     }
 
     @Mixin
@@ -150,10 +183,6 @@ public final class RestoreCommand extends NamedCommand {
                 part.create,
                 part.create && part.overwrite,
                 HexFormat.of().formatHex(secret));
-        Optional<String> refusal = request.part().refusal();
-        if (refusal.isPresent()) {
-            return fail(refusal.get());
-        }
         progress("backup: " + BackupTable.describe(backup));
         ensembles.request(ensemble, Requests.RESTORE_PATH, Optional.of(request.permission()));
         try (DaemonApi api = daemon.open(target())) {

@@ -8,6 +8,7 @@ import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
@@ -30,7 +31,8 @@ abstract class TargetCommand implements Callable<Integer> {
             target.note().ifPresent(this::note);
             return run(ensembles);
         } catch (TargetException e) {
-            return fail(e.getMessage());
+            int code = fail(e.getMessage());
+            return e.hasInvalidArguments() ? ExitCode.USAGE : code;
         } finally {
             out().flush();
         }

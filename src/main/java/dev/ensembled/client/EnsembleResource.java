@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ensembled.reconciler.spec.model.Backup;
 import dev.ensembled.reconciler.spec.model.BackupSpec;
 import dev.ensembled.reconciler.spec.model.BackupStatus;
+import dev.ensembled.reconciler.spec.model.BackupTime;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.ReportedEnsemble;
@@ -18,7 +19,6 @@ import dev.ensembled.reconciler.spec.model.SafeText;
 import dev.ensembled.reconciler.spec.model.ZooKeeperEnsemble;
 import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Optional;
 
@@ -89,13 +89,13 @@ public record EnsembleResource(EnsembleId id, JsonNode resource, EnsembleStatus 
     /**
      * Returns the newest backup until a time.
      *
-     * @param until in RFC 3339, or {@value RestoreSpec#LATEST}
+     * @param until as {@link BackupTime#of} returns it
      * @throws TargetException if there is none
      */
     public Backup backup(String until) {
         List<Backup> all =
                 Optional.ofNullable(status.backup()).map(BackupStatus::backups).orElse(List.of());
-        Instant latest = until.equals(RestoreSpec.LATEST) ? Instant.MAX : time(until);
+        Instant latest = until.equals(RestoreSpec.LATEST) ? Instant.MAX : Instant.parse(until);
         return all.stream()
                 .filter(backup -> !backup.instant().isAfter(latest))
                 .reduce((older, newer) -> newer)
@@ -108,16 +108,6 @@ public record EnsembleResource(EnsembleId id, JsonNode resource, EnsembleStatus 
                                 : "the oldest backup of " + id + " is of "
                                         + SafeText.of(all.get(0).time()),
                         null));
-    }
-
-    private static Instant time(String text) {
-        try {
-            return OffsetDateTime.parse(text.strip().replace(' ', 'T')).toInstant();
-        } catch (DateTimeException e) {
-            throw new TargetException(
-                    "the backup is " + SafeText.of(text) + ", expected latest or a time such as 2026-12-24T03:00:00Z",
-                    e);
-        }
     }
 
     @Override

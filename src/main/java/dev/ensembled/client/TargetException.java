@@ -4,7 +4,23 @@ package dev.ensembled.client;
 public final class TargetException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
+    private final boolean invalidArguments;
+
     public TargetException(String message, Throwable cause) {
+        this(message, cause, false);
+    }
+
+    private TargetException(String message, Throwable cause, boolean invalidArguments) {
         super(message, cause);
+        this.invalidArguments = invalidArguments;
+    }
+
+    /** Returns the exception for options that name no target, whatever the state of the world is. */
+    public static TargetException invalidArguments(String message) {
+        return new TargetException(message, null, true);
+    }
+
+    public boolean hasInvalidArguments() {
+        return invalidArguments;
     }
 }

@@ -2,6 +2,7 @@ package dev.ensembled.zookeeper;
 
 import java.util.List;
 import java.util.Optional;
+import org.apache.zookeeper.common.PathUtils;
 
 /**
  * What is to be brought back.
@@ -16,8 +17,10 @@ public record SubtreePart(String path, boolean create, boolean overwrite) {
 
     /** Returns why this cannot be restored; empty if it can. */
     public Optional<String> refusal() {
-        if (!path.startsWith("/") || (path.length() > 1 && path.endsWith("/")) || path.contains("//")) {
-            return Optional.of("the path is " + path + ", expected one such as /kafka/config");
+        try {
+            PathUtils.validatePath(path);
+        } catch (IllegalArgumentException e) {
+            return Optional.of(e.getMessage() + ", expected a path such as /kafka/config");
         }
         return isReserved(path)
                 ? Optional.of(path + " belongs to ZooKeeper or ensembled, and is not restored into a running ensemble")

@@ -32,6 +32,8 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Commands about backups, on the state directory of a local daemon. The test writes what the daemon would report. */
 class BackupCommandsTest {
@@ -195,8 +197,38 @@ class BackupCommandsTest {
         assertThat(requests().restore().orElseThrow()).startsWith("2026-12-23T03:00:00Z,20");
         assertThat(run("restore", "--backup", "2020-01-01T00:00:00Z").err())
                 .contains("the oldest backup of streaming/kafka is of 2026-12-23T03:00:00Z");
-        assertThat(run("restore", "--backup", "yesterday").err()).contains("expected latest or a time such as");
+        run("restore", "--backup", "20261224T030000Z.snapshot.gz", "--no-wait");
+        assertThat(requests().restore().orElseThrow()).startsWith("2026-12-24T03:00:00Z,20");
         assertThat(run("restore").code()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "yesterday, /kafka, 'must be latest, or a time such as'",
+        "2026-12-24, /kafka, Write 2026-12-24T23:59:59Z",
+        "latest, '', the path is empty",
+        "latest, /kafka/../x, expected a path such as /kafka/config",
+        "latest, zookeeper//config/, /zookeeper/config belongs to ZooKeeper"
+    })
+    void invalidArgumentsExitAsTheHelpSays(String backup, String path, String message) {
+        CommandRun run = run("restore", "--backup", backup, "--path", path);
+
+        assertThat(run.code()).isEqualTo(2);
+        assertThat(run.err()).contains(message);
+    }
+
+    @Test
+    void optionsThatExcludeEachOtherAreInvalidArguments() {
+        CommandRun run = run("backups", "--context", "production");
+
+        assertThat(run.code()).isEqualTo(2);
+        assertThat(run.err()).contains("choose the local daemon or a cluster");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/x/, /x", "x/y, /x/y", "//x//y//, /x/y", "/, /"})
+    void slashesOfAPathMayBeMissingOrDoubled(String written, String path) {
+        assertThat(new RestoreCommand.PathConverter().convert(written)).isEqualTo(path);
     }
 
     @Test

@@ -56,7 +56,7 @@ public final class DaemonOptions {
             return at(options.server, Optional.ofNullable(options.tokenFile));
         }
         if (options.tokenFile != null) {
-            throw new TargetException("--token-file needs --server: add the address of the daemon", null);
+            throw TargetException.invalidArguments("--token-file needs --server: add the address of the daemon");
         }
         return target.localDirectory()
                 .map(DaemonOptions::local)
@@ -71,8 +71,8 @@ public final class DaemonOptions {
     private static DaemonApi at(URI server, Optional<Path> tokenFile) {
         String scheme = String.valueOf(server.getScheme()).toLowerCase(Locale.ROOT);
         if (server.getHost() == null || !Set.of("http", "https").contains(scheme)) {
-            throw new TargetException(
-                    "--server is " + server + ", expected an address such as https://ensembled.example.com", null);
+            throw TargetException.invalidArguments(
+                    "--server is " + server + ", expected an address such as https://ensembled.example.com");
         }
         if (tokenFile.isPresent() && scheme.equals("http") && !LOOPBACK.contains(server.getHost())) {
             throw new TargetException(

@@ -69,11 +69,11 @@ public final class TargetOptions {
     /** Like {@link #open()}, for all namespaces if that is asked for. */
     public Ensembles open(boolean allNamespaces) {
         if (options.cluster() && (options.local || options.dir != null)) {
-            throw new TargetException(
-                    "--local and --dir exclude --kubeconfig and --context: choose the local daemon or a cluster", null);
+            throw TargetException.invalidArguments(
+                    "--local and --dir exclude --kubeconfig and --context: choose the local daemon or a cluster");
         }
         if (allNamespaces && options.namespace != null) {
-            throw new TargetException("--all-namespaces excludes --namespace: choose one of them", null);
+            throw TargetException.invalidArguments("--all-namespaces excludes --namespace: choose one of them");
         }
         Optional<String> namespace = Optional.ofNullable(options.namespace);
         return localDirectory()

@@ -51,9 +51,10 @@ class ViolationsTest {
                 arguments("env: []", "use spec.podTemplate.spec.containers: [{name: zookeeper, env: ...}]"),
                 arguments("storage: {storageClass: fast}", "unknown field: use spec.storage.storageClassName"),
                 arguments("tickTime: 2000", "7:3: spec.tickTime: unknown field: use spec.config.tickTime"),
-                arguments("metrics: true", "not a boolean: {} turns it on"),
+                arguments("metrics: true", "not a boolean: metrics: {} turns it on"),
                 arguments(
-                        "metrics: {enabled: true}", "7:13: spec.metrics.enabled: unknown field: use spec.metrics: {}"),
+                        "metrics: {enabled: true}",
+                        "7:13: spec.metrics.enabled: unknown field: remove this field, metrics: {} turns it on"),
                 arguments(
                         "networkPolicy: {clients: [{podSelector: {app: kafka}}]}",
                         "unknown field: use spec.networkPolicy.clients[0].podSelector.matchLabels.app"),
@@ -456,10 +457,7 @@ class ViolationsTest {
                         "windows[0].cron: is not a valid schedule: Cron expression contains 4 parts"),
                 arguments(
                         window("0 0 2 * * *", "1h", "UTC"),
-                        "windows[0].cron: is not a valid schedule: Cron expression contains 6"),
-                arguments(
-                        window("@daily", "1h", "UTC"),
-                        "windows[0].cron: is not a valid schedule: Nicknames not supported. The"),
+                        "windows[0].cron: is not a valid schedule: it has 6 fields"),
                 arguments(
                         window("0 22-2 * * *", "1h", "UTC"),
                         "windows[0].cron: is not a valid schedule: Invalid range! [22,2]"),

@@ -47,7 +47,7 @@ public record BackupSpec(
     public static final String DESTINATION_PATTERN = "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$";
 
     public BackupSpec {
-        cron = Objects.requireNonNullElse(cron, "0 3 * * *");
+        cron = CronSchedule.fields(Objects.requireNonNullElse(cron, "0 3 * * *"));
         timeZone = Objects.requireNonNullElse(timeZone, "UTC");
         keep = Objects.requireNonNullElse(keep, new Keep(null, null, null));
         destination = Objects.requireNonNullElse(destination, DEFAULT_DESTINATION);

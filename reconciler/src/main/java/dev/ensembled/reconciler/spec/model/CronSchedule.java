@@ -9,6 +9,8 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.zone.ZoneOffsetTransition;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -22,6 +24,16 @@ public final class CronSchedule {
     private static final String PARSER_PREFIX = "Failed to parse cron expression. ";
     /** An arbitrary start: whether an expression has times at all does not depend on it. */
     private static final LocalDateTime EARLY = LocalDateTime.of(2000, 1, 1, 0, 0);
+
+    /** Those that the schedule of a CronJob may be. */
+    private static final Map<String, String> MACROS = Map.of(
+            "@yearly", "0 0 1 1 *",
+            "@annually", "0 0 1 1 *",
+            "@monthly", "0 0 1 * *",
+            "@weekly", "0 0 * * 0",
+            "@daily", "0 0 * * *",
+            "@midnight", "0 0 * * *",
+            "@hourly", "0 * * * *");
 
     private final ExecutionTime times;
 
@@ -38,7 +50,7 @@ public final class CronSchedule {
     public static CronSchedule of(String expression) {
         CronSchedule crontab;
         try {
-            crontab = new CronSchedule(ExecutionTime.forCron(PARSER.parse(expression)));
+            crontab = new CronSchedule(ExecutionTime.forCron(PARSER.parse(fields(expression))));
         } catch (IndexOutOfBoundsException e) {
             // The parser counts the fields before it checks that there are any.
             throw new IllegalArgumentException("none of the five fields is set", e);
@@ -51,6 +63,20 @@ public final class CronSchedule {
             throw new IllegalArgumentException("the date does not exist in any year");
         }
         return crontab;
+    }
+
+    public static boolean isValid(String expression) {
+        try {
+            of(expression);
+            return true;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    /** Returns the five fields for a macro such as {@code @daily}, and {@code *} for {@code ?}, as a CronJob reads them. */
+    public static String fields(String expression) {
+        return MACROS.getOrDefault(expression.strip().toLowerCase(Locale.ROOT), expression.replace('?', '*'));
     }
 
     /** The first of these times after the given one. */

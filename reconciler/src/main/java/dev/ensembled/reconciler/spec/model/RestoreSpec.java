@@ -50,7 +50,9 @@ public record RestoreSpec(
             "^(latest|[0-9]{4}-[0-9]{2}-[0-9]{2}[T ][0-9]{2}:[0-9]{2}:[0-9]{2}(Z|[+-][0-9]{2}:[0-9]{2}))$";
 
     public RestoreSpec {
-        backup = Objects.requireNonNullElse(backup, LATEST).replace(' ', 'T');
+        backup = Objects.requireNonNullElse(backup, LATEST);
+        // The resource has one spelling, which is all that its schema admits.
+        backup = backup.matches(BACKUP_PATTERN) ? backup.replace(' ', 'T') : BackupTime.of(backup);
         destination = Objects.requireNonNullElse(destination, BackupSpec.DEFAULT_DESTINATION);
     }
 }

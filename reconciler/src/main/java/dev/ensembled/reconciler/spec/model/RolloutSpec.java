@@ -117,6 +117,7 @@ public record RolloutSpec(
                     @Default("\"UTC\"")
                     String timeZone) {
         public Window {
+            cron = cron == null ? null : CronSchedule.fields(cron);
             timeZone = Objects.requireNonNullElse(timeZone, "UTC");
         }
     }

@@ -12,6 +12,7 @@ import dev.ensembled.reconciler.spec.validation.SpecRule;
 import dev.ensembled.reconciler.spec.validation.Suggestion;
 import dev.ensembled.reconciler.spec.validation.Violation;
 import dev.ensembled.reconciler.spec.validation.pod.OwnPodsRule;
+import dev.ensembled.reconciler.spec.yaml.Characters;
 import dev.ensembled.reconciler.spec.yaml.Location;
 import dev.ensembled.reconciler.spec.yaml.YamlDocument;
 import dev.ensembled.reconciler.spec.yaml.YamlNode;
@@ -27,6 +28,7 @@ import java.util.stream.Stream;
 final class DocumentReader {
     private static final List<String> API_VERSIONS =
             List.of(ZooKeeperEnsemble.API_VERSION, ZooKeeperEnsemble.GROUP + "/" + ZooKeeperEnsemble.FORMER_VERSION);
+    private static final int MAX_PATH_LENGTH = 600;
     private static final Set<String> FIELDS = Set.of("apiVersion", "kind", "metadata", "spec");
 
     private final FieldSchema schema;
@@ -159,6 +161,7 @@ final class DocumentReader {
         });
         new MetadataRule(policy, findings).check(root, defaultNamespace);
         spec(root, findings);
+        invisible(root, "", findings);
         Optional<EnsembleId> id = id(root);
         Optional<ZooKeeperEnsemble> resource =
                 findings.count() == before ? id.flatMap(name -> bind(root, name, findings)) : Optional.empty();
@@ -169,6 +172,27 @@ final class DocumentReader {
                 resource,
                 all.subList(notes, all.size()),
                 namespace(root).isEmpty());
+    }
+
+    /** A value that looks right is rejected or misread if it has a character that nobody sees. */
+    private static void invisible(YamlNode node, String path, Findings findings) {
+        if (node instanceof Scalar scalar) {
+            Characters.invisibleIn(scalar.text()).ifPresent(cause -> findings.cause(scalar.location(), path, cause));
+        } else if (node instanceof Mapping mapping) {
+            mapping.fields()
+                    .forEach((key, field) ->
+                            invisible(field.value(), below(path, (path.isEmpty() ? "" : ".") + key), findings));
+        } else if (node instanceof Sequence list) {
+            for (int index = 0; index < list.items().size(); index++) {
+                invisible(list.items().get(index), below(path, "[" + index + "]"), findings);
+            }
+        }
+    }
+
+    /** Long keys must not be copied for each of the values below them. */
+    private static String below(String path, String step) {
+        String whole = path + step;
+        return whole.substring(0, Math.min(whole.length(), MAX_PATH_LENGTH));
     }
 
     /** Requires one of the values; people are told the first. */

@@ -26,7 +26,6 @@ final class OtherPlaces {
             entry("annotations", METADATA),
             entry("auth", "credentials.users"),
             entry("backup.bucket", DESTINATION),
-            entry("backup.enabled", "backup: {}"),
             entry("backup.path", DESTINATION),
             entry("backup.retention", KEEP),
             entry("backup.retentionPolicy", KEEP),
@@ -46,8 +45,6 @@ final class OtherPlaces {
             entry("labels", METADATA),
             entry("maxUnavailable", BUDGET),
             entry("members", SERVERS),
-            entry("metrics.enabled", "metrics: {}"),
-            entry("networkPolicy.enabled", "networkPolicy: {}"),
             entry("networkPolicy.ingress", "networkPolicy.clients"),
             entry("nodes", SERVERS),
             entry("pdb", BUDGET),
@@ -71,8 +68,6 @@ final class OtherPlaces {
             entry("storage.storageClass", CLASS),
             entry("storageClass", CLASS),
             entry("storageClassName", CLASS),
-            entry("tls.client.enabled", "tls.client: {}"),
-            entry("tls.enabled", "tls.client: {} for clients, and spec.tls.quorum: true between the servers"),
             entry("users", "credentials.users"),
             entry("volumeClaimTemplates", "storage"));
 

@@ -5,6 +5,7 @@ import dev.ensembled.reconciler.spec.yaml.Characters;
 import dev.ensembled.reconciler.spec.yaml.Location;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Collects the violations and notes of one file. Confined to the thread that reads the file. */
 public final class Findings {
@@ -38,6 +39,17 @@ public final class Findings {
         if (notes.size() < MAX_NOTES) {
             notes.add(finding(location, field, message));
         }
+    }
+
+    /** Adds a likely cause to the violations at a location that do not show it; without any there, it is a note. */
+    public void cause(Location location, String field, String cause) {
+        Predicate<Violation> there = found -> found.line() == location.line() && found.column() == location.column();
+        if (violations.stream().noneMatch(there)) {
+            note(location, field, cause);
+        }
+        violations.replaceAll(found -> there.test(found) && !found.message().contains("U+")
+                ? finding(location, found.field(), found.message() + "; " + cause)
+                : found);
     }
 
     private Violation finding(Location location, String field, String message) {

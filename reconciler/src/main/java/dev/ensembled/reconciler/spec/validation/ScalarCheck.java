@@ -3,6 +3,7 @@ package dev.ensembled.reconciler.spec.validation;
 import static java.util.Map.entry;
 
 import dev.ensembled.reconciler.spec.model.BackupSpec;
+import dev.ensembled.reconciler.spec.model.BackupTime;
 import dev.ensembled.reconciler.spec.model.DurationText;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import dev.ensembled.reconciler.spec.model.RestoreSpec;
@@ -37,12 +38,25 @@ final class ScalarCheck {
     }
 
     void check(Scalar scalar, FieldSchema schema, String path) {
+        if (schema.pattern().filter(RestoreSpec.BACKUP_PATTERN::equals).isPresent()) {
+            backupTime(scalar, path);
+            return;
+        }
         switch (schema.type().orElse("scalar")) {
             case "integer" -> integer(scalar, schema, path);
             case "boolean" ->
                 require(Scalars::isBoolean, "true or false", scalar, path, Scalars.hint(scalar, ScalarKind.BOOLEAN));
             case "string" -> string(scalar, schema, path);
             default -> length(scalar, schema, path);
+        }
+    }
+
+    /** A file may have more spellings than the resource. */
+    private void backupTime(Scalar scalar, String path) {
+        try {
+            BackupTime.of(scalar.text());
+        } catch (IllegalArgumentException e) {
+            findings.violation(scalar.location(), path, e.getMessage());
         }
     }
 

@@ -5,7 +5,9 @@ import dev.ensembled.reconciler.spec.yaml.YamlNode.Mapping;
 import dev.ensembled.reconciler.spec.yaml.YamlNode.Scalar;
 import java.time.ZoneId;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,6 +23,8 @@ record ScheduleCheck(String verb, Findings findings) {
 
     private static final Pattern SHORT_NAME = Pattern.compile("[A-Za-z]{2,4}|([A-Za-z]{3})?[-+][0-9:]+");
 
+    private static final Pattern ZONE_PREFIX = Pattern.compile("(?:CRON_)?TZ=(\\S+)\\s+(.*)");
+    private static final Pattern CLOCK = Pattern.compile("([01]?[0-9]|2[0-3]):([0-5][0-9])");
     private static final Pattern REVERSED = Pattern.compile("Etc/GMT([-+])([0-9]+)");
 
     /** Checks the fields {@code cron} and {@code timeZone}; the path ends with a dot. */
@@ -35,7 +39,7 @@ record ScheduleCheck(String verb, Findings findings) {
         }
         try {
             CronSchedule.of(cron.text());
-            String[] fields = cron.text().strip().split("\\s+", -1);
+            String[] fields = CronSchedule.fields(cron.text()).strip().split("\\s+", -1);
             if (!fields[2].equals("*") && !fields[4].equals("*")) {
                 findings.note(
                         cron.location(),
@@ -47,10 +51,51 @@ record ScheduleCheck(String verb, Findings findings) {
             findings.violation(
                     cron.location(),
                     path,
-                    "is not a valid schedule: " + e.getMessage()
+                    "is not a valid schedule: " + otherForm(cron.text().strip()).orElse(e.getMessage())
                             + ". The fields are minute, hour, day of the month, month"
                             + " and day of the week, such as 0 2 * * 1-5 for 02:00 from Monday to Friday");
         }
+    }
+
+    /** Explains a schedule in the form of another scheduler, and shows it in five fields where it has such a form. */
+    private static Optional<String> otherForm(String text) {
+        List<String> fields = List.of(text.split("\\s+", -1));
+        Matcher zone = ZONE_PREFIX.matcher(text);
+        Matcher clock = CLOCK.matcher(text);
+        if (zone.matches()) {
+            return Optional.of("the time zone has a field of its own: write timeZone: " + zone.group(1)
+                    + ", and cron: \"" + zone.group(2) + "\"");
+        }
+        if (clock.matches()) {
+            return Optional.of("write \"" + Integer.parseInt(clock.group(2)) + " " + Integer.parseInt(clock.group(1))
+                    + " * * *\" for that time of each day");
+        }
+        if (CronSchedule.isValid("@" + text)) {
+            return Optional.of("write \"@" + text + "\"");
+        }
+        if (text.startsWith("@")) {
+            return Optional.of(
+                    "the macros are @hourly, @daily, @weekly, @monthly and @yearly; for an interval, write a step such as \"0 */6 * * *\"");
+        }
+        return fields.size() > 5 ? Optional.of(tooMany(fields)) : Optional.empty();
+    }
+
+    /** Spring and Quartz begin with the seconds. Quartz and Amazon end with the year, and a crontab with the command. */
+    private static String tooMany(List<String> fields) {
+        // In Amazon's form, one of the days is a question mark: the third or the fifth field.
+        boolean year = fields.size() == 6
+                && (fields.get(2).equals("?") || fields.get(4).equals("?"));
+        String withoutFirst = String.join(" ", fields.subList(1, 6));
+        boolean seconds = !year && CronSchedule.isValid(withoutFirst);
+        String five = seconds ? withoutFirst : String.join(" ", fields.subList(0, 5));
+        String cause = "it has " + fields.size() + " fields, and there is no field for seconds, a year or a command";
+        if (!CronSchedule.isValid(five)) {
+            return cause;
+        }
+        // Quartz and Amazon count the days of the week from 1.
+        boolean numbered = fields.contains("?") && five.matches(".* \\S*[0-9]\\S*");
+        return cause + ": write \"" + CronSchedule.fields(five) + "\""
+                + (numbered ? ", and check the day of the week: 1 is Monday" : "");
     }
 
     private void timeZone(Scalar zone, String path) {

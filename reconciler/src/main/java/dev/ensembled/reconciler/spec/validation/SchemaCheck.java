@@ -17,9 +17,6 @@ import java.util.regex.Pattern;
  * are checked by rules.
  */
 public final class SchemaCheck {
-    /** Fields that turn something on by being set. */
-    private static final Set<String> TURNED_ON = Set.of("spec.metrics", "spec.networkPolicy", "spec.tls.client");
-
     private static final Pattern LINE = Pattern.compile("(?m)^\\h*+([A-Za-z][\\w.]*+)\\h*+[=:]\\h*+[^#\\s]++(?:\\h|$)");
 
     private final Findings findings;
@@ -50,11 +47,12 @@ public final class SchemaCheck {
 
     private void object(YamlNode node, FieldSchema schema, String path) {
         if (!(node instanceof Mapping mapping)) {
+            String hint = lineHint(node);
+            if (hint.isEmpty() && node instanceof Scalar value) {
+                hint = SectionHints.forValue(path, value, schema, this::takes);
+            }
             findings.violation(
-                    node.location(),
-                    path,
-                    "must be a mapping of fields to values, not " + node.describe() + lineHint(node)
-                            + (TURNED_ON.contains(path) ? ": {} turns it on" : ""));
+                    node.location(), path, "must be a mapping of fields to values, not " + node.describe() + hint);
             return;
         }
         if (schema.isOpen()) {
@@ -108,11 +106,15 @@ public final class SchemaCheck {
 
     /** What to write instead of an unknown field, which is tried before: a similar name must be free, and take this value. */
     private String hint(String path, YamlNode value, Mapping mapping, FieldSchema schema) {
+        String key = path.substring(path.lastIndexOf('.') + 1);
+        Optional<String> switched = SectionHints.forSwitch(path.substring(0, path.lastIndexOf('.')), key, value);
+        if (switched.isPresent()) {
+            return switched.get();
+        }
         Optional<String> place = places.apply(path.substring(path.indexOf('.') + 1));
         if (place.isPresent()) {
             return ": use spec." + place.get();
         }
-        String key = path.substring(path.lastIndexOf('.') + 1);
         Optional<String> similar = Suggestion.closest(key, schema.fields()).or(() -> schema.fields().stream()
                 .filter(name -> key.length() > 3 && name.startsWith(key))
                 .findFirst());
@@ -137,7 +139,9 @@ public final class SchemaCheck {
 
     private void array(YamlNode node, FieldSchema schema, String path) {
         if (!(node instanceof Sequence sequence)) {
-            expected("a list", node, path);
+            String item = node instanceof Scalar value ? Scalars.shown(value) : "{...}";
+            String hint = takes(schema.items(), node) ? ": write [" + item + "]" : "";
+            findings.violation(node.location(), path, "must be a list, not " + node.describe() + hint);
             return;
         }
         int most = schema.maxItems().orElse(Integer.MAX_VALUE);
@@ -173,9 +177,5 @@ public final class SchemaCheck {
             findings.violation(
                     node.location(), path, "must be " + ScalarCheck.wanted(schema) + ", not " + node.describe() + hint);
         }
-    }
-
-    private void expected(String wanted, YamlNode node, String path) {
-        findings.violation(node.location(), path, "must be " + wanted + ", not " + node.describe());
     }
 }

@@ -38,7 +38,13 @@ public final class VersionRule implements SpecRule {
 
     private static void supported(Scalar version, Findings findings) {
         int[] numbers = numbers(version.text());
-        if (Arrays.equals(numbers, LOSES_DATA)) {
+        String plain = version.text().replaceFirst("^0*([0-9]+)\\.0*([0-9]+)\\.0*([0-9]+)", "$1.$2.$3");
+        if (!plain.equals(version.text())) {
+            findings.violation(
+                    version.location(),
+                    FIELD,
+                    "no image has the tag " + version.text() + ": write " + plain + ", without leading zeros");
+        } else if (Arrays.equals(numbers, LOSES_DATA)) {
             findings.violation(
                     version.location(),
                     FIELD,

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  */
 public final class Characters {
     /** Look like a space or like nothing, and are ordinary letters to YAML. Web pages and word processors insert them. */
-    static final String SPACES = "[\\u00A0\\u1680\\u2000-\\u200F\\u2028\\u2029\\u202F\\u205F\\u2060\\u3000\\uFEFF]";
+    static final String SPACES = "[\\p{Z}\\p{Cf}&&[^ ]]";
 
     private static final Pattern INVISIBLE = Pattern.compile(SPACES);
     private static final Pattern NUMBER = Pattern.compile(SPACES + "*+-?[0-9][0-9.]*+" + SPACES + "*+");
@@ -25,6 +25,17 @@ public final class Characters {
     public static String visible(String text) {
         return INVISIBLE.matcher(text).replaceAll(found -> "<U+%04X>"
                 .formatted(found.group().codePointAt(0)));
+    }
+
+    /** Names the first such character of a value; empty if it has none. */
+    public static Optional<String> invisibleIn(String value) {
+        return INVISIBLE
+                .matcher(value)
+                .results()
+                .findFirst()
+                .map(found -> found.group().codePointAt(0))
+                .map(code -> "the value has the invisible character U+%04X (%s)"
+                        .formatted(code, Character.getName(code).toLowerCase(Locale.ROOT)));
     }
 
     /** What is wrong with such a character, or a wide colon, where YAML needs an ordinary one. */
