@@ -2,6 +2,7 @@ package dev.ensembled.common;
 
 import dev.ensembled.reconciler.spec.model.DurationText;
 import dev.ensembled.reconciler.spec.model.SafeText;
+import dev.ensembled.reconciler.spec.yaml.Characters;
 import dev.ensembled.reconciler.spec.yaml.Location;
 import dev.ensembled.reconciler.spec.yaml.YamlNode;
 import dev.ensembled.reconciler.spec.yaml.YamlNode.Mapping;
@@ -89,7 +90,7 @@ public record ListEntry(ListFile file, Mapping fields) {
         return text(field)
                 .map(text -> DurationText.parse(text)
                         .orElseThrow(() -> invalid(
-                                location(field),
+                                field,
                                 field + " is \"" + SafeText.of(text) + "\"; expected a duration such as 30s or 5m")))
                 .orElse(otherwise);
     }
@@ -123,7 +124,9 @@ public record ListEntry(ListFile file, Mapping fields) {
 
     /** The error of a field. */
     public InvalidException invalid(String field, String problem) {
-        return invalid(location(field), problem);
+        Optional<String> unseen = fields.scalar(field).flatMap(value -> Characters.invisibleIn(value.text()));
+        return invalid(
+                location(field), problem + unseen.map(cause -> "; " + cause).orElse(""));
     }
 
     private InvalidException invalid(Location at, String problem) {

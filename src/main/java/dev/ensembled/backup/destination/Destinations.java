@@ -5,17 +5,21 @@ import dev.ensembled.common.ListEntry;
 import dev.ensembled.common.ListFile;
 import dev.ensembled.reconciler.spec.model.BackupSpec;
 import dev.ensembled.reconciler.spec.model.SafeText;
+import dev.ensembled.reconciler.spec.validation.Scalars;
+import dev.ensembled.reconciler.spec.yaml.YamlNode.Scalar;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import software.amazon.awssdk.core.SdkSystemSetting;
 
@@ -30,13 +34,24 @@ public record Destinations(Map<String, Destination> byName, Set<String> shared) 
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final Path CREDENTIALS = Path.of("/etc/ensembled/backups");
     private static final String USUAL_REGION = "us-east-1";
-    private static final Set<String> OF_A_BUCKET =
-            Set.of("name", "bucket", "region", "endpoint", "prefix", "encryption", "credentials", "shared");
+    private static final String KMS = "aws:kms";
+    private static final Set<String> OF_A_BUCKET = Set.of(
+            "name",
+            "bucket",
+            "region",
+            "endpoint",
+            "prefix",
+            "pathStyle",
+            "encryption",
+            "kmsKeyId",
+            "credentials",
+            "shared");
     private static final Set<String> OF_A_DIRECTORY = Set.of("name", "directory", "shared");
     private static final Pattern ENCRYPTION = Pattern.compile("AES256|aws:kms");
+    private static final Pattern KMS_KEY = Pattern.compile("[\\w:/.-]{1,2048}");
     private static final Pattern BUCKET = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{1,254}");
     private static final Pattern REGION = Pattern.compile("[a-z0-9-]{1,63}");
-    private static final Pattern PREFIX = Pattern.compile("[\\w.=-]{1,100}(/[\\w.=-]{1,100}){0,9}");
+    private static final Pattern PREFIX = Pattern.compile("([\\w.=-]{1,100}/){0,10}");
 
     /**
      * Returns the destinations.
@@ -89,47 +104,118 @@ public record Destinations(Map<String, Destination> byName, Set<String> shared) 
             return new DirectoryDestination(path);
         }
         entry.requireKnown(OF_A_BUCKET);
-        String name = entry.name();
+        String bucket = bucket(entry);
+        Optional<URI> endpoint = entry.text("endpoint").map(text -> endpoint(entry, text, bucket));
+        Optional<String> key = matching(entry, "kmsKeyId", String::strip, KMS_KEY, "the ID, alias or ARN of a key");
         return new S3Destination(
                 new Bucket(
-                        matching(entry, "bucket", BUCKET, "the name of a bucket, such as zookeeper-backups")
-                                .orElseThrow(() -> entry.invalid(
-                                        "name", "neither bucket nor directory is set; expected one of them")),
-                        entry.text("endpoint").map(text -> endpoint(entry, text)),
-                        matching(entry, "region", REGION, "a region such as eu-central-1")
+                        bucket,
+                        endpoint,
+                        pathStyle(entry).orElse(endpoint.isPresent()),
+                        matching(
+                                        entry,
+                                        "region",
+                                        text -> text.toLowerCase(Locale.ROOT),
+                                        REGION,
+                                        "a region such as eu-central-1")
                                 .or(SdkSystemSetting.AWS_REGION::getStringValue)
                                 .orElse(USUAL_REGION),
-                        matching(entry, "prefix", PREFIX, "names that are separated by slashes, such as production/eu")
-                                .map(prefix -> prefix + "/")
+                        matching(
+                                        entry,
+                                        "prefix",
+                                        Destinations::prefix,
+                                        PREFIX,
+                                        "names that are separated by slashes, such as production/eu")
                                 .orElse(""),
-                        matching(entry, "encryption", ENCRYPTION, "AES256 or aws:kms"),
-                        entry.text("credentials").map(Path::of).orElseGet(() -> CREDENTIALS.resolve(name))),
+                        encryption(entry, key.isPresent()),
+                        key,
+                        entry.text("credentials").map(Path::of).orElseGet(() -> CREDENTIALS.resolve(entry.name()))),
                 PATIENCE);
     }
 
-    private static Optional<String> matching(ListEntry entry, String field, Pattern pattern, String expected) {
+    /** @param usual turns the spellings that mean the same into the one that the pattern describes */
+    private static Optional<String> matching(
+            ListEntry entry, String field, UnaryOperator<String> usual, Pattern pattern, String expected) {
         return entry.text(field).map(text -> {
-            if (!pattern.matcher(text).matches()) {
+            String value = usual.apply(text);
+            if (!pattern.matcher(value).matches()) {
                 throw entry.invalid(field, field + " is \"" + SafeText.of(text) + "\"; expected " + expected);
             }
-            return text;
+            return value;
         });
     }
 
-    private static URI endpoint(ListEntry entry, String text) {
+    private static String bucket(ListEntry entry) {
+        UnaryOperator<String> bare =
+                text -> text.replaceFirst("^(s3://|arn:aws:s3:::)", "").replaceFirst("/$", "");
+        String expected =
+                "the name of a bucket, such as zookeeper-backups; a path in it belongs in prefix, and a server in endpoint";
+        return matching(entry, "bucket", bare, BUCKET, expected)
+                .orElseThrow(() -> entry.invalid("name", "neither bucket nor directory is set; expected one of them"));
+    }
+
+    /** Returns the names with one slash after each. */
+    private static String prefix(String written) {
+        return (written + "/").replaceAll("/+", "/").replaceFirst("^/", "");
+    }
+
+    private static Optional<Boolean> pathStyle(ListEntry entry) {
+        return entry.fields()
+                .find("pathStyle")
+                .filter(value -> !Scalars.isNull(value))
+                .map(value -> {
+                    if (value instanceof Scalar scalar && Scalars.isBoolean(scalar)) {
+                        return Scalars.isTrue(scalar);
+                    }
+                    throw entry.invalid(
+                            "pathStyle", "pathStyle is neither true nor false; expected one of them, without quotes");
+                });
+    }
+
+    private static Optional<String> encryption(ListEntry entry, boolean hasKey) {
+        UnaryOperator<String> usual = text -> switch (text.toLowerCase(Locale.ROOT)) {
+            case "aes256", "aes-256", "sse-s3" -> "AES256";
+            case KMS, "kms", "sse-kms" -> KMS;
+            default -> text;
+        };
+        Optional<String> encryption = matching(entry, "encryption", usual, ENCRYPTION, "AES256 or aws:kms");
+        if (hasKey && !encryption.orElse(KMS).equals(KMS)) {
+            throw entry.invalid(
+                    "encryption",
+                    "encryption is AES256, which does not use kmsKeyId; expected aws:kms, or no kmsKeyId");
+        }
+        return hasKey ? Optional.of(KMS) : encryption;
+    }
+
+    private static URI endpoint(ListEntry entry, String text, String bucket) {
+        URI url = url(text)
+                .orElseThrow(() -> entry.invalid(
+                        "endpoint",
+                        "endpoint is no URL of a server; expected one such as https://minio.example.com, without a user and a"
+                                + " password"));
+        // Elsewhere, a server may have the name of its bucket by chance.
+        boolean inHost = url.getHost().matches(Pattern.quote(bucket) + "\\.s3[.-](.*\\.)?amazonaws\\.com");
+        if (inHost || (url.getPath() + "/").startsWith("/" + bucket + "/")) {
+            String server = inHost ? url.getAuthority().substring(bucket.length() + 1) : url.getAuthority();
+            throw entry.invalid(
+                    "endpoint",
+                    "endpoint includes the bucket " + bucket + "; expected only the server: " + url.getScheme() + "://"
+                            + server);
+        }
+        return url;
+    }
+
+    private static Optional<URI> url(String text) {
         try {
-            URI url = new URI(text);
+            URI url = new URI(text.strip());
             boolean web = "https".equals(url.getScheme()) || "http".equals(url.getScheme());
-            if (web && url.getHost() != null && url.getUserInfo() == null && url.getQuery() == null) {
-                return url;
-            }
+            return web && url.getHost() != null && url.getUserInfo() == null && url.getQuery() == null
+                    ? Optional.of(url)
+                    : Optional.empty();
         } catch (URISyntaxException e) {
             // Its text may have a password
+            return Optional.empty();
         }
-        throw entry.invalid(
-                "endpoint",
-                "endpoint is no URL of a server; expected one such as https://minio.example.com, without a user and a"
-                        + " password");
     }
 
     /** Returns the destination that a spec names. */

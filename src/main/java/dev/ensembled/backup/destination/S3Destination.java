@@ -2,16 +2,24 @@ package dev.ensembled.backup.destination;
 
 import dev.ensembled.common.http.HttpClients;
 import dev.ensembled.common.http.HttpFiles;
+import java.io.ByteArrayInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
@@ -19,38 +27,48 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.CreateMultipartUploadResponse;
 import software.amazon.awssdk.services.s3.model.PutObjectResponse;
-import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.services.s3.model.UploadPartResponse;
 import software.amazon.awssdk.utils.Md5Utils;
 
 /**
- * A bucket of Amazon S3, or of another server with its protocol. Content is sent by one request with its length, so that the server never has
- * a part of it. A request that fails for a moment is repeated.
+ * A bucket of Amazon S3, or of another server with its protocol. Content is read once, and sent in parts that are held in memory, so that each
+ * has its checksum ahead of it, as Object Lock requires. A request that fails for a moment is repeated.
  */
 final class S3Destination implements Destination {
     private static final String CONTENT_TYPE = "application/octet-stream";
+
+    /** The least that the protocol allows, since several backups may be written at once. */
+    static final int PART_BYTES = 5 * 1024 * 1024;
+
+    private static final long MOST_BYTES = 10_000L * PART_BYTES;
+    private static final Pattern MD5_TAG = Pattern.compile("\"?(\\p{XDigit}{32})\"?");
 
     /**
      * Where a bucket is.
      *
      * @param endpoint the server; empty for Amazon
+     * @param pathStyle whether the name of the bucket is in the path of a request, and not in the name of the host
      * @param prefix of all keys: empty, or ends with a slash
      * @param encryption what the server is asked for, in the words of the protocol; empty for what the bucket is set up for
+     * @param kmsKey the key for {@code aws:kms}; empty for the default key of the server, which is not that of the bucket
      * @param credentials the directory with the access key and the certificates
      */
     record Bucket(
             String name,
             Optional<URI> endpoint,
+            boolean pathStyle,
             String region,
             String prefix,
             Optional<String> encryption,
+            Optional<String> kmsKey,
             Path credentials) {}
 
     private final Bucket bucket;
     private final S3Client client;
-    /** Whether the bucket locks its objects: then it wants a checksum ahead of the content, which has to be read twice. */
-    private volatile boolean locks;
 
     S3Destination(Bucket bucket, Duration patience) {
         this.bucket = bucket;
@@ -69,50 +87,125 @@ final class S3Destination implements Destination {
                 // know.
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
-        // The certificate and the DNS records of such a server seldom have a name for each bucket.
-        bucket.endpoint()
-                .ifPresent(endpoint -> builder.endpointOverride(endpoint).forcePathStyle(true));
-        client = builder.build();
+        bucket.endpoint().ifPresent(builder::endpointOverride);
+        client = builder.forcePathStyle(bucket.pathStyle()).build();
     }
 
     @Override
     public void write(String key, Content content, long size) throws IOException {
+        if (size > MOST_BYTES) {
+            throw new IOException("cannot write " + this + key + ": it has " + size
+                    + " bytes, and a bucket takes at most " + MOST_BYTES + ". Use a directory as the destination.");
+        }
         request("write", key, () -> {
-            try {
-                return put(key, content, size);
-            } catch (S3Exception e) {
-                if (locks || !String.valueOf(e.getMessage()).contains("Content-MD5")) {
-                    throw e;
+            try (InputStream in = content.open()) {
+                if (size <= PART_BYTES) {
+                    put(bucket.prefix() + key, Part.read(in, new byte[(int) size], size));
+                } else {
+                    putInParts(bucket.prefix() + key, in, size);
                 }
-                locks = true;
-                return put(key, content, size);
+                return key;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             }
         });
     }
 
-    private PutObjectResponse put(String key, Content content, long size) {
-        String md5 = locks ? md5(content) : null;
-        return client.putObject(
+    private void put(String key, Part whole) throws IOException {
+        PutObjectResponse stored = client.putObject(
                 put -> put.bucket(bucket.name())
-                        .key(bucket.prefix() + key)
-                        .contentMD5(md5)
-                        .serverSideEncryption(bucket.encryption().orElse(null)),
-                RequestBody.fromContentProvider(() -> open(content), size, CONTENT_TYPE));
-    }
-
-    private static String md5(Content content) {
-        try (InputStream in = content.open()) {
-            return Md5Utils.md5AsBase64(in);
+                        .key(key)
+                        .contentMD5(whole.header())
+                        .serverSideEncryption(bucket.encryption().orElse(null))
+                        .ssekmsKeyId(bucket.kmsKey().orElse(null)),
+                whole.body());
+        try {
+            whole.requireStored(stored.eTag(), stored.serverSideEncryptionAsString());
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            cleanUp(
+                    e,
+                    () -> client.deleteObject(
+                            delete -> delete.bucket(bucket.name()).key(key)));
+            throw e;
         }
     }
 
-    private static InputStream open(Content content) {
+    private void putInParts(String key, InputStream in, long size) throws IOException {
+        CreateMultipartUploadResponse upload = client.createMultipartUpload(create -> create.bucket(bucket.name())
+                .key(key)
+                .contentType(CONTENT_TYPE)
+                .serverSideEncryption(bucket.encryption().orElse(null))
+                .ssekmsKeyId(bucket.kmsKey().orElse(null)));
         try {
-            return content.open();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            List<CompletedPart> parts = new ArrayList<>();
+            byte[] buffer = new byte[PART_BYTES];
+            for (long left = size; left > 0; left -= PART_BYTES) {
+                parts.add(putPart(key, upload, parts.size() + 1, Part.read(in, buffer, left)));
+            }
+            client.completeMultipartUpload(complete -> complete.bucket(bucket.name())
+                    .key(key)
+                    .uploadId(upload.uploadId())
+                    .multipartUpload(all -> all.parts(parts)));
+        } catch (IOException | RuntimeException e) {
+            cleanUp(
+                    e,
+                    () -> client.abortMultipartUpload(
+                            abort -> abort.bucket(bucket.name()).key(key).uploadId(upload.uploadId())));
+            throw e;
+        }
+    }
+
+    private CompletedPart putPart(String key, CreateMultipartUploadResponse upload, int number, Part part)
+            throws IOException {
+        UploadPartResponse stored = client.uploadPart(
+                put -> put.bucket(bucket.name())
+                        .key(key)
+                        .uploadId(upload.uploadId())
+                        .partNumber(number)
+                        .contentMD5(part.header()),
+                part.body());
+        part.requireStored(
+                stored.eTag(),
+                Optional.ofNullable(stored.serverSideEncryptionAsString())
+                        .orElse(upload.serverSideEncryptionAsString()));
+        return CompletedPart.builder().partNumber(number).eTag(stored.eTag()).build();
+    }
+
+    /** The key may lack the right to clean up, which must not hide why the upload failed. */
+    private static void cleanUp(Exception failure, Runnable request) {
+        try {
+            request.run();
+        } catch (RuntimeException e) {
+            failure.addSuppressed(e);
+        }
+    }
+
+    /** The content of one request, with its MD5 in hexadecimal. */
+    private record Part(RequestBody body, String md5) {
+        /** Reads as much of what is left as the buffer holds. The part is valid until the buffer is used again. */
+        static Part read(InputStream in, byte[] buffer, long left) throws IOException {
+            int length = (int) Math.min(buffer.length, left);
+            int read = in.readNBytes(buffer, 0, length);
+            if (read < length) {
+                throw new EOFException("the content ends " + (left - read) + " bytes early");
+            }
+            return new Part(
+                    RequestBody.fromContentProvider(
+                            () -> new ByteArrayInputStream(buffer, 0, length), length, CONTENT_TYPE),
+                    HexFormat.of().formatHex(Md5Utils.computeMD5Hash(new ByteArrayInputStream(buffer, 0, length))));
+        }
+
+        String header() {
+            return Base64.getEncoder().encodeToString(HexFormat.of().parseHex(md5));
+        }
+
+        /** Not every server checks the header. The ETag is the MD5 of what it stored, unless it encrypts or has tags of another form. */
+        void requireStored(String eTag, String encryption) throws IOException {
+            Matcher tag = MD5_TAG.matcher(String.valueOf(eTag));
+            if (encryption == null && tag.matches() && !tag.group(1).equalsIgnoreCase(md5)) {
+                throw new IOException("the server stored other content than was sent: its ETag is " + tag.group(1)
+                        + " instead of " + md5 + ". Check the server, and any proxy before it.");
+            }
         }
     }
 

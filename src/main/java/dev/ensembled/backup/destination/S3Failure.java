@@ -66,9 +66,13 @@ final class S3Failure {
                 "Set region to that of the bucket.";
             case "XMinioStorageFull", "XMinioAdminBucketQuotaExceeded", "QuotaExceeded" ->
                 "Make room there, or keep fewer backups.";
+            case "NoSuchKey" ->
+                "If the object should exist, check the prefix, and that the endpoint does not include the bucket.";
+            case "BadDigest" ->
+                "The content was changed on its way: check the network, and any proxy before the server.";
             default ->
                 status == 401 || status == 403
-                        ? "Check the credentials, and that they may list, read, write and delete objects in the bucket."
+                        ? "Check the credentials, and that they may list, read, write and delete objects in the bucket. Some providers also need pathStyle: false."
                         : "The log of the server may say more.";
         };
     }

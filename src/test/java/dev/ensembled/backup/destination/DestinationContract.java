@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** What holds for every kind of destination. */
 interface DestinationContract {
     /** More than any buffer. */
-    int LARGE = 1024 * 1024 + 1;
+    int LARGE = 2 * S3Destination.PART_BYTES + 1;
 
     /** An empty destination. */
     Destination destination();

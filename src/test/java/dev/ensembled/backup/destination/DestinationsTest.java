@@ -40,6 +40,22 @@ class DestinationsTest {
                 .isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            bucket: backups, prefix: production/                     | s3://backups/production/
+            bucket: backups, prefix: /eu//production                 | s3://backups/eu/production/
+            bucket: backups, prefix: /                               | s3://backups/
+            bucket: "s3://backups/", prefix: ""                      | s3://backups/
+            bucket: backups, region: EU-WEST-1, encryption: SSE-KMS  | s3://backups/
+            bucket: backups, endpoint: "https://backups.example.com" | s3://backups/
+            """)
+    void spellingsWithOneMeaningAreAccepted(String fields, String place) throws IOException {
+        assertThat(read("- {name: a, " + fields + "}").named("a")).hasToString(place);
+    }
+
     @Test
     void destinationThatASpecNamesWronglyIsExplained() throws IOException {
         Destinations destinations = read("- {name: archive, directory: /mnt/archive}");
@@ -57,10 +73,15 @@ class DestinationsTest {
             '- {bucket: backups}'                                       | destinations.yaml:1:3: name is not set
             '- {name: a}'                                               | neither bucket nor directory is set
             '- {name: a, bucket: backups, directory: /backups}'         | unknown field "bucket"; expected one of [directory, name, shared]
-            '- {name: a, bucket: "s3://backups"}'                       | expected the name of a bucket, such as zookeeper-backups
-            '- {name: a, bucket: backups, region: EU}'                  | region is "EU"; expected a region such as eu-central-1
-            '- {name: a, bucket: backups, prefix: /eu/}'                | expected names that are separated by slashes
-            '- {name: a, bucket: backups, encryption: kms}'             | encryption is "kms"; expected AES256 or aws:kms
+            '- {name: a, bucket: "s3://backups/eu"}'                    | expected the name of a bucket, such as zookeeper-backups
+            '- {name: a, bucket: backups, region: eu 1}'                | region is "eu 1"; expected a region such as eu-central-1
+            '- {name: a, bucket: backups, prefix: e*u/}'                | expected names that are separated by slashes
+            '- {name: a, bucket: backups, encryption: des}'             | encryption is "des"; expected AES256 or aws:kms
+            '- {name: a, bucket: b1, encryption: AES256, kmsKeyId: k}'  | does not use kmsKeyId
+            '- {name: a, bucket: backups, pathStyle: yes}'              | pathStyle is neither true nor false
+            '- {name: a, bucket: b1, endpoint: "http://m:9000/b1"}'     | endpoint includes the bucket b1; expected only the server: http://m:9000
+            '- {name: a, bucket: b1, endpoint: "https://b1.s3.amazonaws.com"}' | expected only the server: https://s3.amazonaws.com
+            '- {name: a, bucket: b1, endpoint: "https://m\u00a0"}'      | invisible character U+00A0
             '- {name: a, bucket: backups, endpoint: "minio:9000"}'      | expected one such as https://minio.example.com
             '- {name: a, bucket: backups, endpoint: "https://u:S33D@m"}' | without a user and a password
             '- {name: a, bucket: backups, secretKey: S33D}'             | unknown field "secretKey"

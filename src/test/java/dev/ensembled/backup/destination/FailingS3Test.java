@@ -12,13 +12,17 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ProxySelector;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -32,13 +36,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.utils.Md5Utils;
 
 /** A server that fails in the ways in which a real one cannot be made to. */
 @Timeout(60)
 class FailingS3Test {
     private static final String SECRET = "S33D-of-a-secret-key";
     /** More than what the system takes from a sender before the server reads it. */
-    private static final int LARGE = 20 * 1024 * 1024;
+    private static final int LARGE = S3Destination.PART_BYTES;
 
     @TempDir
     Path credentials;
@@ -68,7 +74,16 @@ class FailingS3Test {
         http.createContext("/", handler);
         URI endpoint = URI.create("http://127.0.0.1:" + http.getAddress().getPort());
         return new S3Destination(
-                new Bucket("backups", Optional.of(endpoint), "us-east-1", "", Optional.empty(), credentials), patience);
+                new Bucket(
+                        "backups",
+                        Optional.of(endpoint),
+                        true,
+                        "us-east-1",
+                        "",
+                        Optional.empty(),
+                        Optional.empty(),
+                        credentials),
+                patience);
     }
 
     private static void answer(HttpExchange exchange, int status, String code, String message) throws IOException {
@@ -99,26 +114,81 @@ class FailingS3Test {
         assertThat(received).containsOnly(received.get(0));
     }
 
-    /** As Amazon does, and MinIO does not. */
-    @Test
-    void bucketThatLocksItsObjectsGetsAChecksumAheadOfTheContent() throws IOException {
+    /** Amazon requires it for a bucket with Object Lock, and MinIO does not. */
+    @ParameterizedTest
+    @ValueSource(ints = {3, 2 * S3Destination.PART_BYTES + 1})
+    void eachRequestHasTheChecksumOfItsContent(int size) throws IOException {
+        byte[] content = new byte[size];
+        new Random(1).nextBytes(content);
+        List<String> expected = new ArrayList<>();
+        for (int from = 0; from < size; from += S3Destination.PART_BYTES) {
+            expected.add(Md5Utils.md5AsBase64(
+                    Arrays.copyOfRange(content, from, Math.min(size, from + S3Destination.PART_BYTES))));
+        }
         List<String> checksums = new CopyOnWriteArrayList<>();
         Destination destination = served(Duration.ofSeconds(30), exchange -> {
-            exchange.getRequestBody().readAllBytes();
-            String checksum = exchange.getRequestHeaders().getFirst("Content-MD5");
-            checksums.add(String.valueOf(checksum));
-            if (checksum == null) {
-                answer(exchange, 400, "InvalidRequest", "Content-MD5 OR x-amz-checksum- HTTP header is required");
-            } else {
-                exchange.sendResponseHeaders(200, -1);
-                exchange.close();
-            }
+            Optional.ofNullable(exchange.getRequestHeaders().getFirst("Content-MD5"))
+                    .ifPresent(checksums::add);
+            accept(exchange, "opaque");
         });
 
-        DestinationContract.write(destination, "zk/main/a", "abc");
-        DestinationContract.write(destination, "zk/main/b", "abc");
+        destination.write("zk/main/a", () -> new ByteArrayInputStream(content), size);
 
-        assertThat(checksums).containsExactly("null", "kAFQmDzST7DWlj99KOF/cg==", "kAFQmDzST7DWlj99KOF/cg==");
+        assertThat(checksums).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, PUT DELETE", "5242881, POST PUT DELETE"})
+    void contentWithAWrongETagIsWithdrawn(int size, String expected) {
+        List<String> methods = new CopyOnWriteArrayList<>();
+        Destination destination = served(Duration.ofSeconds(30), exchange -> {
+            methods.add(exchange.getRequestMethod());
+            accept(exchange, "0".repeat(32));
+        });
+
+        assertThatIOException()
+                .isThrownBy(() -> destination.write("zk/main/a", () -> new ByteArrayInputStream(new byte[size]), size))
+                .withMessageContaining("the server stored other content than was sent");
+        assertThat(String.join(" ", methods)).isEqualTo(expected);
+    }
+
+    /** The server is its own proxy, so that no name has to be resolved. */
+    @ParameterizedTest
+    @CsvSource({"'', http://localhost:%d/backups/a", "'pathStyle: false', http://backups.localhost:%d/a"})
+    void requestsAreAddressedAsTheFileSays(String style, String expected) throws IOException {
+        List<String> addresses = new CopyOnWriteArrayList<>();
+        http.createContext("/", exchange -> {
+            addresses.add(exchange.getRequestURI().toString());
+            accept(exchange, "opaque");
+        });
+        int port = http.getAddress().getPort();
+        Path file = Files.writeString(
+                credentials.resolve("destinations.yaml"),
+                "- {name: a, bucket: backups, endpoint: 'http://localhost:%d/', credentials: '%s', %s}"
+                        .formatted(port, credentials, style));
+        ProxySelector usual = ProxySelector.getDefault();
+        ProxySelector.setDefault(ProxySelector.of(http.getAddress()));
+        try {
+            DestinationContract.write(
+                    Destinations.of(Optional.of(file), Optional.empty()).named("a"), "a", "x");
+        } finally {
+            ProxySelector.setDefault(usual);
+        }
+
+        assertThat(addresses).containsExactly(expected.formatted(port));
+    }
+
+    private static void accept(HttpExchange exchange, String eTag) throws IOException {
+        exchange.getRequestBody().readAllBytes();
+        exchange.getResponseHeaders().set("ETag", '"' + eTag + '"');
+        if (exchange.getRequestMethod().equals("POST")) {
+            byte[] body = "<Result><UploadId>1</UploadId></Result>".getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(200, body.length);
+            exchange.getResponseBody().write(body);
+        } else {
+            exchange.sendResponseHeaders(200, -1);
+        }
+        exchange.close();
     }
 
     @ParameterizedTest

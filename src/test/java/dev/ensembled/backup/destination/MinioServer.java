@@ -109,7 +109,8 @@ public final class MinioServer implements AutoCloseable {
     }
 
     Bucket bucket(String name, String prefix, Optional<String> encryption) {
-        return new Bucket(name, Optional.of(endpoint()), "us-east-1", prefix, encryption, credentials());
+        return new Bucket(
+                name, Optional.of(endpoint()), true, "us-east-1", prefix, encryption, Optional.empty(), credentials());
     }
 
     @Override

@@ -85,7 +85,15 @@ class S3CredentialsTest {
 
     private Destination bucket() {
         return new S3Destination(
-                new Bucket("backups", Optional.of(URI.create(address)), "us-east-1", "", Optional.empty(), directory),
+                new Bucket(
+                        "backups",
+                        Optional.of(URI.create(address)),
+                        true,
+                        "us-east-1",
+                        "",
+                        Optional.empty(),
+                        Optional.empty(),
+                        directory),
                 Duration.ofSeconds(30));
     }
 

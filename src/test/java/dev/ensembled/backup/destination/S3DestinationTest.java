@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.ensembled.backup.destination.S3Destination.Bucket;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -60,6 +62,29 @@ class S3DestinationTest implements DestinationContract {
 
         assertThat(DestinationContract.read(encrypted, "zk/main/a")).isEqualTo("plain text");
         assertThat(encrypted.list("zk/main/")).containsEntry("zk/main/a", 10L);
+        encrypted.write("zk/main/large", () -> new ByteArrayInputStream(new byte[LARGE]), LARGE);
+        assertThat(encrypted.list("zk/main/")).containsEntry("zk/main/large", (long) LARGE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, S3Destination.PART_BYTES + 1})
+    void keyOfTheFileEncrypts(int size) throws IOException {
+        Destination.Content content = () -> new ByteArrayInputStream(new byte[size]);
+
+        withKey("tests").write("keys/a", content, size);
+
+        assertThatIOException()
+                .isThrownBy(() -> withKey("unknown").write("keys/b", content, size))
+                .withMessageContaining("key");
+        assertThat(withKey("tests").list("keys/")).isEqualTo(Map.of("keys/a", (long) size));
+    }
+
+    private static Destination withKey(String key) throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("destinations.yaml"),
+                "- {name: a, bucket: backups, endpoint: '%s', credentials: '%s', kmsKeyId: %s}"
+                        .formatted(server.endpoint(), server.credentials(), key));
+        return Destinations.of(Optional.of(file), Optional.empty()).named("a");
     }
 
     @Test
@@ -82,7 +107,14 @@ class S3DestinationTest implements DestinationContract {
         Files.copy(known.credentials().resolve("ca.crt"), credentials.resolve("ca.crt"));
         Destination rotated = new S3Destination(
                 new Bucket(
-                        known.name(), known.endpoint(), known.region(), known.prefix(), Optional.empty(), credentials),
+                        known.name(),
+                        known.endpoint(),
+                        true,
+                        known.region(),
+                        known.prefix(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        credentials),
                 PATIENCE);
 
         Files.writeString(credentials.resolve("AWS_ACCESS_KEY_ID"), MinioServer.KEY_ID);
@@ -106,7 +138,15 @@ class S3DestinationTest implements DestinationContract {
         Files.copy(known.credentials().resolve("AWS_ACCESS_KEY_ID"), credentials.resolve("AWS_ACCESS_KEY_ID"));
         Files.copy(known.credentials().resolve("AWS_SECRET_ACCESS_KEY"), credentials.resolve("AWS_SECRET_ACCESS_KEY"));
         Destination other = new S3Destination(
-                new Bucket(known.name(), known.endpoint(), known.region(), "", Optional.empty(), credentials),
+                new Bucket(
+                        known.name(),
+                        known.endpoint(),
+                        true,
+                        known.region(),
+                        "",
+                        Optional.empty(),
+                        Optional.empty(),
+                        credentials),
                 PATIENCE);
 
         assertThatIOException().isThrownBy(() -> other.list("zk/")).withMessageContaining("ca.crt in the credentials");
