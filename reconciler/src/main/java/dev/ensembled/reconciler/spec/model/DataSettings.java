@@ -41,8 +41,8 @@ public final class DataSettings {
 
     /** Returns a warning if a change lowers a raised {@code jute.maxbuffer}. Only the servers' files show whether it is still needed. */
     public static Optional<String> loweredMaxBuffer(EnsembleSpec before, EnsembleSpec after) {
-        long from = maxBuffer(before);
-        long to = maxBuffer(after);
+        long from = maxBuffer(of(before));
+        long to = maxBuffer(of(after));
         return from > DEFAULT_MAX_BUFFER && to < from
                 ? Optional.of("warning: " + MAX_BUFFER + " goes down from " + from + " to " + to + " bytes. If a larger"
                         + " znode or transaction exists, even only in a server's snapshots or transaction logs, the first"
@@ -51,9 +51,9 @@ public final class DataSettings {
     }
 
     /** As the server reads it, which also accepts hexadecimal numbers and ignores a value that is no number. */
-    private static long maxBuffer(EnsembleSpec spec) {
+    private static long maxBuffer(Map<String, String> settings) {
         try {
-            return Integer.decode(of(spec).getOrDefault(MAX_BUFFER, ""));
+            return Integer.decode(settings.getOrDefault(MAX_BUFFER, ""));
         } catch (NumberFormatException e) {
             return DEFAULT_MAX_BUFFER;
         }
@@ -63,7 +63,8 @@ public final class DataSettings {
     public static Optional<String> missing(Map<String, String> needed, EnsembleSpec spec) {
         return removed(needed, spec).map(key -> "spec.config." + key + ": true").or(() -> Optional.ofNullable(
                         needed.get(MAX_BUFFER))
-                .filter(value -> !of(spec).containsKey(MAX_BUFFER))
-                .map(value -> OPTION + value + " in spec.jvm.options"));
+                .filter(value -> maxBuffer(of(spec)) < maxBuffer(needed))
+                .map(value -> OPTION + value + " in spec.jvm.options"
+                        + (of(spec).containsKey(MAX_BUFFER) ? ", instead of the smaller value" : "")));
     }
 }
