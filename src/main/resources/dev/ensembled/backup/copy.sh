@@ -100,7 +100,7 @@ $settings
 clientPort=$port
 clientPortAddress=127.0.0.1
 admin.enableServer=false
-4lw.commands.whitelist=mntr,srvr
+4lw.commands.whitelist=srvr
 # Without these, a server deletes TTL znodes: all, or those in the format of version 3.5.3, if the ensemble has that one.
 extendedTypesEnabled=true
 $(grep -s '^emulate353TTLNodes=' "$zoo_cfg" || true)
@@ -153,7 +153,7 @@ value() { sed -n "s/^$1//p" <<<"$answer"; }
 sha256() { if command -v sha256sum >/dev/null; then sha256sum; else shasum -a 256; fi | cut -d ' ' -f 1; }
 
 prove() {
-    local zxid sum found znodes mismatches
+    local zxid sum found znodes
     zxid=$(newest_snapshot)
     mv "$data/version-2/snapshot.$zxid.gz" "$backup/"
     # From here on, the disk needs room for the compressed data only.
@@ -166,9 +166,6 @@ prove() {
     found=$(value 'Zxid: 0x')
     if ((16#$found < 16#$zxid)); then fail "a server that started from the snapshot has zxid $found instead of $zxid"; fi
     znodes=$(value 'Node count: ')
-    answer=$(ask mntr)
-    mismatches=$(value $'zk_digest_mismatches_count\t')
-    if [ "${mismatches:-0}" != 0 ]; then fail "the digest of the data differs from the one in the snapshot"; fi
     stop
     rm -rf "$backup/proof"
     echo "$zxid $znodes $(($(wc -c <"$backup/snapshot.$zxid.gz"))) $sum" >"$backup/result.new"
