@@ -104,7 +104,7 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set) {
         command.addAll(List.of("--", "zkServer.sh", "start-foreground"));
         return new ContainerBuilder(server)
                 .withImage(image)
-                .withResources(withoutDisk(server.getResources()))
+                .withResources(withoutDiskLimit(server.getResources()))
                 .withCommand(command)
                 .withNewReadinessProbe()
                 .withNewExec()
@@ -115,12 +115,16 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set) {
                 .build();
     }
 
-    /** The data of a server is on its claims, which do not count towards this limit; here it is on the disk of the node. */
-    private static ResourceRequirements withoutDisk(ResourceRequirements resources) {
-        return new ResourceRequirementsBuilder(resources)
-                .removeFromRequests(NODE_DISK)
-                .removeFromLimits(NODE_DISK)
-                .build();
+    /**
+     * The data of a server is on its claims, which do not count towards this limit; here it is on the disk of the node. The request stays,
+     * since some platforms derive a limit from it, and a small one without it.
+     */
+    private static ResourceRequirements withoutDiskLimit(ResourceRequirements resources) {
+        ResourceRequirements changed = new ResourceRequirementsBuilder(resources).build();
+        // Kubernetes takes a limit as the request if there is none.
+        Optional.ofNullable(changed.getLimits().remove(NODE_DISK))
+                .ifPresent(limit -> changed.getRequests().putIfAbsent(NODE_DISK, limit));
+        return changed;
     }
 
     /**

@@ -13,6 +13,7 @@ import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
@@ -80,7 +81,9 @@ class DataPodsTest {
                 .satisfies(container -> assertThat(container.getImage()).isEqualTo("zookeeper:3.9.4"))
                 .satisfies(container -> assertThat(container.getResources().getLimits())
                         .containsKey("memory")
-                        .doesNotContainKey("ephemeral-storage"));
+                        .doesNotContainKey("ephemeral-storage"))
+                .satisfies(container -> assertThat(container.getResources().getRequests())
+                        .containsEntry("ephemeral-storage", new Quantity("1Gi")));
         assertThat(copying.getSpec().getAffinity().getPodAntiAffinity()).isNull();
         assertThat(copying.getSpec().getVolumes()).allMatch(volume -> volume.getPersistentVolumeClaim() == null);
 
