@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -81,14 +82,17 @@ record DataPod(KubernetesClient client, Pod pod) {
     }
 
     /** Returns why the pod has ended: the last words of its script, or what Kubernetes says. */
-    private static Optional<String> end(Pod pod) {
-        if (!"Failed".equals(pod.getStatus().getPhase())) {
-            return Optional.empty();
-        }
-        Stream<String> words = pod.getStatus().getContainerStatuses().stream()
+    static Optional<String> end(Pod pod) {
+        List<ContainerStateTerminated> ended = pod.getStatus().getContainerStatuses().stream()
+                .filter(container -> container.getName().equals(DataPods.SERVER))
                 .map(container -> container.getState().getTerminated())
                 .filter(Objects::nonNull)
-                .map(DataPod::lastWords);
+                .toList();
+        // A sidecar that was injected keeps the pod running.
+        if (ended.isEmpty() && !"Failed".equals(pod.getStatus().getPhase())) {
+            return Optional.empty();
+        }
+        Stream<String> words = ended.stream().map(DataPod::lastWords);
         return Stream.concat(Stream.ofNullable(pod.getStatus().getMessage()), words)
                 .filter(text -> !text.isBlank())
                 .findFirst()

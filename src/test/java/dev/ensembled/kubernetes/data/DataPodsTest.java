@@ -20,6 +20,7 @@ import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -105,6 +106,25 @@ class DataPodsTest {
                             set.getSpec().getSelector(), made.getMetadata().getLabels()))
                     .isTrue();
         });
+    }
+
+    @Test
+    void failureIsSeenWhileAnInjectedSidecarRuns() throws Exception {
+        String pod =
+                """
+                status:
+                  phase: Running
+                  containerStatuses:
+                    - {name: istio-proxy, state: {running: {}}}
+                    - {name: zookeeper, state: %s}
+                """;
+        YAMLMapper yaml = new YAMLMapper();
+
+        assertThat(DataPod.end(yaml.readValue(pod.formatted("{running: {}}"), Pod.class)))
+                .isEmpty();
+        assertThat(DataPod.end(yaml.readValue(
+                        pod.formatted("{terminated: {exitCode: 1, message: the disk is full}}"), Pod.class)))
+                .contains("the disk is full");
     }
 
     private static Pod server(String image, String ready) {
