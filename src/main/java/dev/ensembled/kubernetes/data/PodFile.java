@@ -10,7 +10,9 @@ final class PodFile extends InputStream {
     private long left;
 
     PodFile(DataPod pod, String path, long bytes) throws IOException {
-        this.process = pod.run("cat", path);
+        // The end of the output can be lost when a process exits before all of it is forwarded (kubernetes#60140).
+        // This one waits for its input, which ends when the stream is closed.
+        this.process = pod.run("/bin/bash", "-c", "cat -- \"$0\" && read -r", path);
         this.left = bytes;
     }
 
