@@ -3,6 +3,7 @@ package dev.ensembled.backup;
 import dev.ensembled.backup.destination.BackupRecord;
 import dev.ensembled.backup.destination.Catalog;
 import dev.ensembled.backup.destination.Destinations;
+import dev.ensembled.backup.destination.VerifiedStream;
 import dev.ensembled.common.LogEntry;
 import dev.ensembled.common.LogKey;
 import dev.ensembled.reconciler.desired.Desired;
@@ -18,7 +19,10 @@ import dev.ensembled.reconciler.spec.model.RestoreSpec;
 import dev.ensembled.reconciler.spec.model.Zxid;
 import dev.ensembled.reconciler.state.InMemoryState;
 import dev.ensembled.reconciler.state.PerEnsemble;
+import dev.ensembled.zookeeper.SessionlessSnapshot;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -144,11 +148,36 @@ final class BackupRestorer {
         BackupRecord found = isAsked ? catalog.at(from.backup()) : catalog.get(from.backup());
         requireReadable(found, desired.spec());
         long epoch = Zxid.parse(found.backup().zxid()) >>> Integer.SIZE;
-        data.fill(desired, step.servers(), step.membership(), step.epoch() + epoch, catalog.open(found));
+        Snapshot snapshot = WithoutSessions.of(catalog.open(found));
+        data.fill(desired, step.servers(), step.membership(), step.epoch() + epoch, snapshot);
         LogEntry.of("volumes filled with a backup")
                 .with(LogKey.ENSEMBLE, desired.id())
                 .with(LogKey.WHAT, id + " " + found.backup().time())
                 .info(LOG);
+    }
+
+    /** What servers start from when their data goes back in time (docs/invariants.md, rule 15). */
+    private record WithoutSessions(Snapshot stored, long bytes) implements Snapshot {
+        /** Rewrites the snapshot once to learn its new size. A damaged one is rejected here, before any volume is touched. */
+        static Snapshot of(Snapshot stored) throws IOException {
+            // The checksum comes first: a damaged length of a znode could ask for more memory than the daemon has.
+            try (InputStream content = stored.open()) {
+                content.transferTo(OutputStream.nullOutputStream());
+            }
+            try (InputStream content = new SessionlessSnapshot(stored.open())) {
+                return new WithoutSessions(stored, content.transferTo(OutputStream.nullOutputStream()));
+            }
+        }
+
+        @Override
+        public String zxid() {
+            return stored.zxid();
+        }
+
+        @Override
+        public InputStream open() throws IOException {
+            return new VerifiedStream(new SessionlessSnapshot(stored.open()), bytes, null);
+        }
     }
 
     private static void requireReadable(BackupRecord found, EnsembleSpec spec) throws IOException {

@@ -131,7 +131,8 @@ public final class RestoreCommand extends NamedCommand {
         RolloutRequests requests = new RolloutRequests(ensembles, Clock.systemUTC());
         requests.requireLostData(ensemble);
         progress("backup: " + BackupTable.describe(backup));
-        progress("What was written to " + ensemble.id() + " after " + SafeText.of(backup.time()) + " is lost.");
+        progress("What was written to " + ensemble.id() + " after " + SafeText.of(backup.time())
+                + " is lost, and every client session expires.");
         progress(requests.restore(ensemble, backup));
         return waiting.requestOnly
                 ? 0

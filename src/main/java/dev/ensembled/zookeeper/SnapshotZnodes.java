@@ -34,12 +34,13 @@ import org.apache.zookeeper.server.persistence.SnapStream;
  */
 final class SnapshotZnodes implements Closeable {
     /** More than any server accepts from a client, whatever its jute.maxbuffer is. */
-    private static final int LARGEST = 256 * 1024 * 1024;
+    static final int LARGEST = 256 * 1024 * 1024;
 
     /** The id of the ACL that gives everybody all rights; the snapshot does not list it. */
     private static final long OPEN = -1;
 
-    private static final String END = "/";
+    /** The path that follows the last znode. */
+    static final String END = "/";
 
     private final CheckedInputStream content;
     private final InputArchive archive;

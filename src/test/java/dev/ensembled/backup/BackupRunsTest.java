@@ -24,6 +24,7 @@ import dev.ensembled.reconciler.spec.model.RestoreSpec;
 import dev.ensembled.reconciler.state.InMemoryState;
 import dev.ensembled.stub.SpecBuilder;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -31,6 +32,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +41,21 @@ import java.util.SortedMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import java.util.zip.Adler32;
+import java.util.zip.CheckedOutputStream;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import org.apache.jute.BinaryInputArchive;
+import org.apache.jute.BinaryOutputArchive;
+import org.apache.jute.OutputArchive;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.server.DataTree;
+import org.apache.zookeeper.server.persistence.FileHeader;
+import org.apache.zookeeper.server.persistence.FileSnap;
+import org.apache.zookeeper.server.persistence.SnapStream;
+import org.apache.zookeeper.server.util.SerializeUtils;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -50,7 +67,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Backups in a directory, of data that no server has. */
 class BackupRunsTest {
     private static final EnsembleId KAFKA = new EnsembleId("streaming", "kafka");
-    private static final byte[] DATA = "all the data".getBytes(StandardCharsets.UTF_8);
+    private static final byte[] DATA = snapshot("all the data");
 
     @TempDir
     Path dir;
@@ -64,6 +81,7 @@ class BackupRunsTest {
         private volatile String problem;
         private volatile String filled;
         private final CountDownLatch interrupted = new CountDownLatch(1);
+        private final CountDownLatch hanging = new CountDownLatch(1);
         private volatile boolean hangs;
 
         @Override
@@ -82,18 +100,39 @@ class BackupRunsTest {
                 throws IOException, InterruptedException {
             if (hangs) {
                 try {
+                    hanging.countDown();
                     new CountDownLatch(1).await();
                 } finally {
                     interrupted.countDown();
                 }
             }
-            try (InputStream in = snapshot.open()) {
-                filled = new String(in.readAllBytes(), StandardCharsets.UTF_8) + " from epoch " + epoch;
+            try (InputStream in = new GZIPInputStream(snapshot.open())) {
+                DataTree tree = new DataTree();
+                Map<Long, Integer> sessions = new HashMap<>();
+                FileSnap.deserialize(tree, sessions, BinaryInputArchive.getArchive(in));
+                filled = new String(tree.getNode("/data").getData(), StandardCharsets.UTF_8) + " with "
+                        + sessions.size() + " sessions from epoch " + epoch;
             }
         }
 
         @Override
         public void clean(EnsembleId ensemble) {}
+    }
+
+    /** A snapshot with one znode and one session. */
+    private static byte[] snapshot(String text) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (CheckedOutputStream out = new CheckedOutputStream(new GZIPOutputStream(bytes), new Adler32())) {
+            DataTree tree = new DataTree();
+            tree.createNode("/data", text.getBytes(StandardCharsets.UTF_8), Ids.OPEN_ACL_UNSAFE, 0, -1, 1, 1);
+            OutputArchive archive = BinaryOutputArchive.getArchive(out);
+            new FileHeader(FileSnap.SNAP_MAGIC, 2, -1).serialize(archive, "fileheader");
+            SerializeUtils.serializeSnapshot(tree, archive, Map.of(1L, 30_000));
+            SnapStream.sealStream(out, archive);
+        } catch (IOException | KeeperException e) {
+            throw new IllegalStateException(e);
+        }
+        return bytes.toByteArray();
     }
 
     @BeforeEach
@@ -174,7 +213,7 @@ class BackupRunsTest {
 
         assertThat(made)
                 .extracting(Backup::znodes, Backup::bytes, Backup::version)
-                .containsExactly(12L, 12L, "3.9.5");
+                .containsExactly(12L, (long) DATA.length, "3.9.5");
         assertThat(await(desired(KAFKA, keepingIn("default")), status -> status.newest()
                                 .isPresent())
                         .backups())
@@ -282,7 +321,7 @@ class BackupRunsTest {
         assertThat(restored(new EnsembleId("test", "copy"), keepingIn("default"), "default")
                         .state())
                 .isEqualTo(Filling.State.DONE);
-        assertThat(data.filled).isEqualTo("all the data from epoch 1005");
+        assertThat(data.filled).isEqualTo("all the data with 0 sessions from epoch 1005");
     }
 
     @ParameterizedTest
@@ -312,12 +351,27 @@ class BackupRunsTest {
                 .isEqualTo(Filling.State.NOT_BEGUN);
     }
 
+    @Test
+    void damagedBackupTouchesNoVolume() throws IOException {
+        backUp("own");
+        try (Stream<Path> files = Files.walk(dir.resolve("own"))) {
+            Path stored = files.filter(file -> file.toString().endsWith(".gz"))
+                    .findAny()
+                    .orElseThrow();
+            Files.write(stored, new byte[DATA.length]);
+        }
+        data.hangs = true;
+
+        assertThat(restored(KAFKA, keepingIn("own"), "own").detail()).contains("the content is damaged");
+    }
+
     /** As after somebody has deleted the resource: the new one does not remember the restore, and begins to start servers. */
     @Test
     void restoreThatIsForgottenEnds() throws Exception {
         backUp("own");
         data.hangs = true;
         begin(desired(KAFKA, keepingIn("own")), "own");
+        assertThat(data.hanging.await(1, TimeUnit.MINUTES)).isTrue();
 
         runs.observe(desired(KAFKA, keepingIn("own")), EnsembleStatus.empty());
 
@@ -329,6 +383,7 @@ class BackupRunsTest {
         backUp("own");
         data.hangs = true;
         begin(desired(KAFKA, keepingIn("own")), "own");
+        assertThat(data.hanging.await(1, TimeUnit.MINUTES)).isTrue();
         assertThat(Retained.mentions(runs, KAFKA)).isNotEmpty();
 
         state.forget(KAFKA);

@@ -190,7 +190,7 @@ class BackupCommandsTest {
         assertThat(run.code()).as(run.err()).isZero();
         assertThat(run.out())
                 .contains(
-                        "What was written to streaming/kafka after 2026-12-24T03:00:00Z is lost.\nrequested: restore");
+                        "What was written to streaming/kafka after 2026-12-24T03:00:00Z is lost, and every client session expires.\nrequested: restore");
         assertThat(requests().restore().orElseThrow()).startsWith("2026-12-24T03:00:00Z,20");
 
         run("restore", "--backup", "2026-12-24 03:59:59+01:00", "--no-wait");

@@ -3,6 +3,7 @@ package dev.ensembled.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.ensembled.backup.EarlierSession;
 import dev.ensembled.backup.PairingClient;
 import dev.ensembled.e2e.harness.Backups;
 import dev.ensembled.e2e.harness.Ensemble;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -25,6 +27,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class BackupIT {
     private static final Duration PATIENCE = Duration.ofMinutes(8);
+    private static final String CONFIG =
+            "extendedTypesEnabled: true, maxSessionTimeout: " + EarlierSession.TIMEOUT_MILLIS;
 
     @RegisterExtension
     static final Stage STAGE = new Stage("backup", "e2e/backups");
@@ -33,6 +37,14 @@ class BackupIT {
     private static Ensemble ensemble;
     private static Backups backups;
     private static int saved;
+    private static EarlierSession session;
+
+    @AfterAll
+    static void closeSession() {
+        if (session != null) {
+            session.close();
+        }
+    }
 
     @Test
     @Order(1)
@@ -41,15 +53,16 @@ class BackupIT {
                 .observers(1)
                 .with("version: 3.8.6")
                 .with("backup: {cron: '0 3 * * *'}")
-                .with("config: {extendedTypesEnabled: true}");
+                .with("config: {" + CONFIG + "}");
         ensemble = STAGE.create(file);
         backups = new Backups(STAGE, ensemble);
         String newest = backups.awaitAfter("");
         int made = 1;
+        session = new EarlierSession(ensemble.clientAddress() + ":2181");
 
         // When clients write, a member is added and a setting rolls out, and backups are asked for one after the other
         try (PairingClient client = PairingClient.at(ensemble.clientAddress() + ":2181")) {
-            String commit = STAGE.push(file.voters(5).with("config: {extendedTypesEnabled: true, maxClientCnxns: 70}"));
+            String commit = STAGE.push(file.voters(5).with("config: {" + CONFIG + ", maxClientCnxns: 70}"));
             while (!ensemble.condition("Ready").equals("True") || made < 3) {
                 saved = client.acknowledged();
                 ask(made);
@@ -101,16 +114,17 @@ class BackupIT {
     void anotherEnsembleBeginsWithTheBackupInANewerVersion() throws Exception {
         Ensemble copy = STAGE.create(STAGE.file("copy", 3)
                 .with("version: 3.9.5")
-                .with("config: {extendedTypesEnabled: true}")
+                .with("config: {" + CONFIG + "}")
                 .with("restore: {ensemble: " + STAGE.namespace() + "/solr}"));
 
         requireData(copy);
     }
 
-    /** All servers have the same, with what was acknowledged before the last backup began, no half of a transaction, and the TTL znode. */
+    /** All servers have the same, with what was acknowledged before the last backup began, no half of a transaction, the TTL znode, and no earlier session. */
     private static void requireData(Ensemble restored) throws Exception {
         Set<Integer> pairs = new TreeSet<>();
         for (String server : restored.pods().addresses().values()) {
+            session.requireEndedAt(server + ":2181");
             pairs.add(PairingClient.pairsAt(server + ":2181"));
         }
         assertThat(pairs).singleElement().satisfies(each -> assertThat(each).isGreaterThanOrEqualTo(saved));

@@ -7,6 +7,7 @@ import dev.ensembled.reconciler.spec.model.EnsembleSpec.Credentials;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec.DeletionPolicy;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec.Jvm;
 import dev.ensembled.reconciler.spec.model.MetricsSpec;
+import dev.ensembled.reconciler.spec.model.RestoreSpec;
 import dev.ensembled.reconciler.spec.model.RolloutSpec;
 import dev.ensembled.reconciler.spec.model.TlsSpec;
 import java.util.List;
@@ -26,6 +27,7 @@ public final class SpecBuilder {
     private Credentials credentials;
     private TlsSpec tls;
     private BackupSpec backup;
+    private RestoreSpec restore;
 
     private SpecBuilder(int voters) {
         this.voters = voters;
@@ -97,6 +99,11 @@ public final class SpecBuilder {
         return this;
     }
 
+    public SpecBuilder restore(RestoreSpec value) {
+        restore = value;
+        return this;
+    }
+
     public EnsembleSpec build() {
         return new EnsembleSpec(
                 version,
@@ -118,7 +125,7 @@ public final class SpecBuilder {
                 tls,
                 null,
                 backup,
-                null,
+                restore,
                 null);
     }
 }

@@ -1,0 +1,244 @@
+package dev.ensembled.zookeeper;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.zip.Adler32;
+import java.util.zip.CRC32;
+import java.util.zip.CheckedInputStream;
+import java.util.zip.CheckedOutputStream;
+import java.util.zip.Deflater;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import org.apache.jute.BinaryInputArchive;
+import org.apache.jute.BinaryOutputArchive;
+import org.apache.jute.InputArchive;
+import org.apache.jute.OutputArchive;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.StatPersisted;
+import org.apache.zookeeper.server.persistence.FileHeader;
+import org.apache.zookeeper.server.persistence.FileSnap;
+import org.apache.zookeeper.server.persistence.SnapStream;
+
+/**
+ * A compressed snapshot without its sessions and their ephemeral znodes. A server that starts from it answers every earlier client with "session
+ * expired" (docs/invariants.md, rule 15).
+ *
+ * <p>It is rewritten while it is read, one znode at a time, so the memory does not depend on its size. The same file always yields the same bytes.
+ * The last of them are returned only after the whole file has passed its checks. Confined to one thread.
+ */
+public final class SessionlessSnapshot extends InputStream {
+    private static final int BUFFER = 64 * 1024;
+
+    /** A checksum and the string "/" follow each section of the file. */
+    private static final int SEAL = Long.BYTES + Integer.BYTES + 1;
+
+    /** The section with a zxid, the version of the digest, and the digest of all znodes at that zxid. */
+    private static final int DIGEST_SECTION = Long.BYTES + Integer.BYTES + Long.BYTES + SEAL;
+
+    private static final int DIGEST_VERSION = 2;
+
+    private final InputStream file;
+    private final ByteArrayOutputStream written = new ByteArrayOutputStream();
+    /** Sessions of servers with an id above 127. Other negative owners mark containers and TTL znodes. */
+    private final Set<Long> negativeSessions = new HashSet<>();
+
+    private InputStream ready = InputStream.nullInputStream();
+    private Part next = this::head;
+    private BufferedInputStream plain;
+    private CheckedInputStream source;
+    private CheckedOutputStream target;
+    private InputArchive in;
+    private OutputArchive out;
+    private long removedDigest;
+    private boolean isDigestKnown = true;
+
+    /** Rewrites a part of the file, and returns the next one; null after the last. */
+    private interface Part {
+        Part rewrite() throws IOException;
+    }
+
+    /**
+     * Creates a stream.
+     *
+     * @param file is closed with this object
+     */
+    public SessionlessSnapshot(InputStream file) {
+        this.file = file;
+    }
+
+    @Override
+    public int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+    }
+
+    @Override
+    public int read(byte[] buffer, int offset, int length) throws IOException {
+        while (ready.available() == 0 && next != null) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw new InterruptedIOException("interrupted while reading the backup");
+            }
+            next = next.rewrite();
+            if (written.size() > 0) {
+                ready = new ByteArrayInputStream(written.toByteArray());
+                written.reset();
+            }
+        }
+        return length == 0 ? 0 : ready.read(buffer, offset, length);
+    }
+
+    private Part head() throws IOException {
+        plain = new BufferedInputStream(new GZIPInputStream(file, BUFFER), BUFFER);
+        source = new CheckedInputStream(plain, new Adler32());
+        in = new BinaryInputArchive(new DataInputStream(source), SnapshotZnodes.LARGEST, SnapshotZnodes.LARGEST);
+        GZIPOutputStream compressed = new GZIPOutputStream(written, BUFFER) {
+            {
+                // The ensemble is down meanwhile, and its servers soon write snapshots of their own.
+                def.setLevel(Deflater.BEST_SPEED);
+            }
+        };
+        target = new CheckedOutputStream(new BufferedOutputStream(compressed, BUFFER), new Adler32());
+        out = BinaryOutputArchive.getArchive(target);
+
+        FileHeader header = new FileHeader();
+        header.deserialize(in, "fileheader");
+        if (header.getMagic() != FileSnap.SNAP_MAGIC) {
+            throw new IOException("the backup is no snapshot of ZooKeeper");
+        }
+        header.serialize(out, "fileheader");
+        for (int sessions = in.readInt("count"); sessions > 0; sessions--) {
+            long session = in.readLong("id");
+            in.readInt("timeout");
+            if (session < 0) {
+                negativeSessions.add(session);
+            }
+        }
+        out.writeInt(0, "count");
+        int lists = in.readInt("map");
+        out.writeInt(lists, "map");
+        return () -> acls(lists);
+    }
+
+    private Part acls(int left) throws IOException {
+        if (left <= 0) {
+            return this::znode;
+        }
+        out.writeLong(in.readLong("long"), "long");
+        int entries = in.readInt("acls");
+        out.writeInt(entries, "acls");
+        for (int entry = 0; entry < entries; entry++) {
+            ACL acl = new ACL();
+            acl.deserialize(in, "acl");
+            acl.serialize(out, "acl");
+        }
+        return () -> acls(left - 1);
+    }
+
+    /** A parent stays as it is: its stored cversion counts only the children that were created, so sequence numbers go on. */
+    private Part znode() throws IOException {
+        String path = in.readString("path");
+        if (SnapshotZnodes.END.equals(path)) {
+            out.writeString(path, "path");
+            seal();
+            return this::tail;
+        }
+        byte[] data = in.readBuffer("data");
+        long acl = in.readLong("acl");
+        StatPersisted stat = new StatPersisted();
+        stat.deserialize(in, "statpersisted");
+        if (stat.getEphemeralOwner() > 0 || negativeSessions.contains(stat.getEphemeralOwner())) {
+            removedDigest += digest(path, data, stat);
+            // A server digests a path in the default charset of its JVM, which the file does not name.
+            isDigestKnown &= path.chars().allMatch(character -> character < 0x80);
+        } else {
+            out.writeString(path, "path");
+            out.writeBuffer(data, "data");
+            out.writeLong(acl, "acl");
+            stat.serialize(out, "statpersisted");
+        }
+        return this::znode;
+    }
+
+    /** Two sections may follow, which only their sizes tell apart: the digest, and since version 3.9 the last zxid. */
+    private Part tail() throws IOException {
+        if (follows(DIGEST_SECTION)) {
+            long zxid = in.readLong("zxid");
+            int version = in.readInt("digestVersion");
+            long digest = in.readLong("digest");
+            // A server does not compare a digest whose zxid is 0.
+            boolean isKnown = isDigestKnown && version == DIGEST_VERSION && zxid > 0;
+            out.writeLong(isKnown ? zxid : 0, "zxid");
+            out.writeInt(version, "digestVersion");
+            out.writeLong(isKnown ? digest - removedDigest : 0, "digest");
+            seal();
+        }
+        if (follows(1)) {
+            out.writeLong(in.readLong("lastZxid"), "lastZxid");
+            seal();
+        }
+        if (follows(1)) {
+            throw new IOException(
+                    "the snapshot ends with a section that this version of ensembled does not know: upgrade ensembled");
+        }
+        target.close();
+        return null;
+    }
+
+    private boolean follows(int bytes) throws IOException {
+        plain.mark(bytes);
+        int found = plain.readNBytes(bytes).length;
+        plain.reset();
+        return found == bytes;
+    }
+
+    private void seal() throws IOException {
+        SnapStream.checkSealIntegrity(source, in);
+        SnapStream.sealStream(target, out);
+    }
+
+    /** What a znode adds to the digest, which is a sum. ZooKeeper's {@code DigestCalculator} is not public. */
+    private static long digest(String path, byte[] data, StatPersisted stat) {
+        if (path.startsWith(ZooDefs.ZOOKEEPER_NODE_SUBTREE)) {
+            return 0;
+        }
+        CRC32 sum = new CRC32();
+        sum.update(path.getBytes(StandardCharsets.UTF_8));
+        sum.update(data == null ? new byte[0] : data);
+        sum.update(ByteBuffer.allocate(6 * Long.BYTES + 3 * Integer.BYTES)
+                .putLong(stat.getCzxid())
+                .putLong(stat.getMzxid())
+                .putLong(stat.getPzxid())
+                .putLong(stat.getCtime())
+                .putLong(stat.getMtime())
+                .putInt(stat.getVersion())
+                .putInt(stat.getCversion())
+                .putInt(stat.getAversion())
+                .putLong(stat.getEphemeralOwner())
+                .array());
+        return sum.getValue();
+    }
+
+    @Override
+    public void close() throws IOException {
+        next = () -> {
+            throw new IOException("the snapshot is closed");
+        };
+        try (file) {
+            if (target != null) {
+                target.close();
+                source.close();
+            }
+        }
+    }
+}
