@@ -51,6 +51,7 @@
     <java-sarif.version>2.0</java-sarif.version>
     <json-schema-validator.version>1.5.9</json-schema-validator.version>
     <assertj.version>3.27.6</assertj.version>
+    <curator.version>5.4.0</curator.version>
     <archunit.version>1.4.1</archunit.version>
     <jazzer.version>0.30.0</jazzer.version>
     <opentelemetry-proto.version>1.8.0-alpha</opentelemetry-proto.version>
@@ -211,6 +212,11 @@
         <groupId>org.assertj</groupId>
         <artifactId>assertj-core</artifactId>
         <version>${assertj.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.curator</groupId>
+        <artifactId>curator-recipes</artifactId>
+        <version>${curator.version}</version>
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>

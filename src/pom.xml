@@ -196,6 +196,12 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The locks, leader election and cache that applications use, to see what a restore does to them. -->
+    <dependency>
+      <groupId>org.apache.curator</groupId>
+      <artifactId>curator-recipes</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Runs the fuzz targets, in processes of their own (docs/testing.md). -->
     <dependency>
       <groupId>com.code-intelligence</groupId>

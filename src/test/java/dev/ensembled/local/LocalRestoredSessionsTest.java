@@ -1,0 +1,179 @@
+package dev.ensembled.local;
+
+import static dev.ensembled.local.LocalEnsemble.ID;
+import static dev.ensembled.local.LocalEnsemble.address;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.ensembled.backup.EarlierSession;
+import dev.ensembled.reconciler.desired.Desired;
+import dev.ensembled.reconciler.rollout.Decision;
+import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.spec.model.BackupSpec;
+import dev.ensembled.reconciler.spec.model.Requests;
+import dev.ensembled.reconciler.spec.model.RestoreSpec;
+import dev.ensembled.stub.RolloutBuilder;
+import dev.ensembled.stub.SpecBuilder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.framework.recipes.cache.CuratorCache;
+import org.apache.curator.framework.recipes.cache.CuratorCacheListener;
+import org.apache.curator.framework.recipes.leader.LeaderLatch;
+import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+import org.apache.curator.framework.state.ConnectionState;
+import org.apache.curator.retry.RetryForever;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What applications see of a full restore (docs/invariants.md, rule 15). No session times out within a test. */
+@Timeout(300)
+class LocalRestoredSessionsTest {
+    @TempDir
+    Path dir;
+
+    private static SpecBuilder spec() {
+        return SpecBuilder.voters(1)
+                .jvm("128Mi")
+                .config(Map.of("maxSessionTimeout", Integer.toString(EarlierSession.TIMEOUT_MILLIS)))
+                .rollout(RolloutBuilder.unsettled());
+    }
+
+    /** A client with the states of its connection. */
+    private record Application(CuratorFramework client, List<ConnectionState> states) implements AutoCloseable {
+        static Application at(String server) {
+            CuratorFramework client = CuratorFrameworkFactory.builder()
+                    .connectString(server)
+                    .ensembleTracker(false)
+                    .sessionTimeoutMs(EarlierSession.TIMEOUT_MILLIS)
+                    .retryPolicy(new RetryForever(200))
+                    .build();
+            List<ConnectionState> states = new CopyOnWriteArrayList<>();
+            client.getConnectionStateListenable().addListener((same, state) -> states.add(state));
+            client.start();
+            return new Application(client, states);
+        }
+
+        InterProcessMutex lock(String path) throws Exception {
+            InterProcessMutex lock = new InterProcessMutex(client, path);
+            assertThat(lock.acquire(30, TimeUnit.SECONDS))
+                    .as("the lock " + path)
+                    .isTrue();
+            return lock;
+        }
+
+        @Override
+        public void close() {
+            client.close();
+        }
+    }
+
+    @Test
+    void applicationsLoseTheirSessionsAndGoOnWithTheRestoredData() throws Exception {
+        try (LocalEnsemble ensemble = new LocalEnsemble(dir)) {
+            String server = settle(ensemble, spec());
+            try (Application a = Application.at(server);
+                    Application b = Application.at(server);
+                    LeaderLatch successor = new LeaderLatch(b.client(), "/leader");
+                    CuratorCache cache = CuratorCache.build(b.client(), "/config")) {
+                // Given a backup in which A holds a lock and leads, and B follows a znode
+                InterProcessMutex released = a.lock("/released");
+                LeaderLatch first = new LeaderLatch(a.client(), "/leader");
+                first.start();
+                eventually("A leads", first::hasLeadership);
+                successor.start();
+                a.client().create().forPath("/config", "old".getBytes(UTF_8));
+                List<String> seen = follow(cache);
+                String backup = backUp(ensemble);
+
+                // And that A then gives up both, takes another lock, and changes the znode
+                released.release();
+                first.close();
+                a.lock("/taken");
+                a.client().setData().forPath("/config", "new".getBytes(UTF_8));
+                eventually("B leads, and has the change", () -> successor.hasLeadership() && seen.contains("new"));
+
+                // When the backup is restored
+                loseDataAndRestore(ensemble, backup);
+
+                // Then both learn that their sessions are lost, so A knows that it holds no lock
+                for (Application each : List.of(a, b)) {
+                    eventually("a connection", () -> each.states().contains(ConnectionState.RECONNECTED));
+                    assertThat(each.states()).containsSubsequence(ConnectionState.LOST, ConnectionState.RECONNECTED);
+                }
+                b.lock("/taken");
+
+                // And nothing that A gave up is in B's way, and B's cache reports the old value
+                b.lock("/released");
+                eventually("B leads again", successor::hasLeadership);
+                eventually("an event of the cache", () -> seen.equals(List.of("old", "new", "old")));
+            }
+        }
+    }
+
+    @Test
+    void newEnsembleFromABackupHasNoneOfItsSessions(@TempDir Path other) throws Exception {
+        try (LocalEnsemble original = new LocalEnsemble(dir);
+                EarlierSession session = new EarlierSession(settle(original, spec()))) {
+            backUp(original);
+            Files.move(dir.resolve("backups"), other.resolve("backups"));
+
+            try (LocalEnsemble copy = new LocalEnsemble(other)) {
+                session.requireEndedAt(settle(copy, spec().restore(new RestoreSpec(null, null, null))));
+            }
+        }
+    }
+
+    /** Returns the address of the server. */
+    private static String settle(LocalEnsemble ensemble, SpecBuilder spec) throws InterruptedException {
+        return address(ensemble.settle(Desired.of(ID, spec.build(), 1)), 1).toString();
+    }
+
+    /** Turns backups on, and returns the time of the first. */
+    private static String backUp(LocalEnsemble ensemble) throws InterruptedException {
+        ensemble.accept(spec().backup(new BackupSpec(null, null, null, null)).build());
+        return ensemble.drive(result -> result.status().backup() != null
+                        && result.status().backup().newest().isPresent()
+                        && result.status().backup().running() == null)
+                .status()
+                .backup()
+                .newest()
+                .orElseThrow()
+                .time();
+    }
+
+    private void loseDataAndRestore(LocalEnsemble ensemble, String backup) throws Exception {
+        Files.move(dir.resolve("servers/streaming/kafka/1/data/version-2"), dir.resolve("lost"));
+        ensemble.signal("KILL", 1);
+        ensemble.drive(result ->
+                result.decision().closedGate().filter(Gate.DATA_LOST::equals).isPresent());
+        ensemble.store().requests().set(ID, Requests.RESTORE, backup);
+        ensemble.drive(result -> result.decision() instanceof Decision.Done
+                && result.status().memory().handledRestore() != null);
+    }
+
+    /** Starts the cache, and returns the values that its events have had. */
+    private static List<String> follow(CuratorCache cache) {
+        List<String> seen = new CopyOnWriteArrayList<>();
+        cache.listenable()
+                .addListener(CuratorCacheListener.builder()
+                        .forCreatesAndChanges((before, now) -> seen.add(new String(now.getData(), UTF_8)))
+                        .build());
+        cache.start();
+        eventually("the first value", () -> !seen.isEmpty());
+        return seen;
+    }
+
+    private static void eventually(String what, Callable<Boolean> condition) {
+        await(what).atMost(Duration.ofMinutes(1)).until(condition);
+    }
+}
