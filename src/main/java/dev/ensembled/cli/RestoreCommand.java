@@ -214,7 +214,7 @@ public final class RestoreCommand extends NamedCommand {
     /** @param time of the backup, so that the next command means the one that was compared */
     private int print(SubtreeReport report, String time) {
         out().println(part.path + " and below it:");
-        SubtreeText.of(report).forEach(out()::println);
+        SubtreeText.of(report, !part.create).forEach(out()::println);
         if (report.error() != null) {
             return fail(report.error());
         }
@@ -225,7 +225,10 @@ public final class RestoreCommand extends NamedCommand {
                             : ""));
         } else if (report.found().containsKey(Finding.DIFFERENT)) {
             out().println("To replace what differs: --backup " + SafeText.of(time) + " --yes --overwrite");
+        } else if (!part.create && report.counters().count() > 0) {
+            out().println("Nothing was changed. To advance the counters: --backup " + SafeText.of(time) + " --yes");
         }
+        SubtreeText.warning(report).ifPresent(out()::println);
         boolean incomplete =
                 report.found().containsKey(Finding.CHANGED) || report.found().containsKey(Finding.REFUSED);
         return incomplete ? FAILED : 0;

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.apache.zookeeper.AsyncCallback;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
@@ -170,9 +171,9 @@ final class ServerSession implements AutoCloseable {
         return new ZnodeBatch(client, znodes);
     }
 
-    /** Returns the numbers of the sequential children of a znode. */
-    SequenceNumbers sequenceNumbers(String parent) {
-        return new SequenceNumbers(client, parent);
+    /** Returns the sequence counters of a restore, to be compared and advanced in this session. */
+    SequenceNumbers sequenceNumbers(boolean write, Consumer<String> advanced, Consumer<String> leftBehind) {
+        return new SequenceNumbers(client, write, advanced, leftBehind);
     }
 
     /** Returns how many znodes there are at a path and below it. */

@@ -6,9 +6,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,11 +43,7 @@ final class SnapshotZnodes implements Closeable {
     private final CheckedInputStream content;
     private final InputArchive archive;
     private final Map<Long, List<ACL>> acls = new HashMap<>();
-    private final Deque<Parent> parents = new ArrayDeque<>();
     private boolean ended;
-
-    /** A znode that may have children, with the number of those that it has ever had. */
-    private record Parent(String path, long children) {}
 
     /**
      * Begins to read.
@@ -104,17 +98,12 @@ final class SnapshotZnodes implements Closeable {
         long acl = archive.readLong("acl");
         StatPersisted stat = new StatPersisted();
         stat.deserialize(archive, "statpersisted");
-        while (!parents.isEmpty() && !path.startsWith(parents.peek().path() + "/")) {
-            parents.pop();
-        }
-        long siblings = parents.isEmpty() ? 0 : parents.peek().children();
-        parents.push(new Parent(path, stat.getCversion()));
         List<ACL> rights = acl == OPEN ? Ids.OPEN_ACL_UNSAFE : acls.get(acl);
         if (rights == null) {
             throw new IOException("the snapshot has no ACL " + acl + ", which " + path + " needs");
         }
-        return Optional.of(
-                new StoredZnode(path.isEmpty() ? "/" : path, data, rights, stat.getEphemeralOwner(), siblings));
+        return Optional.of(new StoredZnode(
+                path.isEmpty() ? "/" : path, data, rights, stat.getEphemeralOwner(), stat.getCversion()));
     }
 
     @Override

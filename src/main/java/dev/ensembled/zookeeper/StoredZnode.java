@@ -1,7 +1,6 @@
 package dev.ensembled.zookeeper;
 
 import java.util.List;
-import java.util.Optional;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.server.EphemeralType;
@@ -11,11 +10,10 @@ import org.apache.zookeeper.server.EphemeralType;
  *
  * @param data may be null, which ZooKeeper distinguishes from no bytes
  * @param owner the session to which it belongs, or a special value
- * @param siblings how many children its parent has ever had
+ * @param counter how many children it has ever had, which is the number of its next sequential child
  */
 @SuppressWarnings("ArrayRecordComponent") // Nothing compares znodes, and a copy of the data would cost as much again
-record StoredZnode(String path, byte[] data, List<ACL> acl, long owner, long siblings) {
-    private static final int DIGITS = 10;
+record StoredZnode(String path, byte[] data, List<ACL> acl, long owner, long counter) {
     private static final long TTL = 0xff0000;
 
     /** How it is created; {@link EphemeralType#get} decides by the settings of this process, and not by those of the server. */
@@ -33,16 +31,9 @@ record StoredZnode(String path, byte[] data, List<ACL> acl, long owner, long sib
         return EphemeralType.TTL.getValue(owner);
     }
 
-    String parent() {
-        return path.substring(0, Math.max(1, path.lastIndexOf('/')));
-    }
-
-    /** The number that ZooKeeper appended to its name as that of a sequential child; empty if it did not. */
-    Optional<Long> number() {
-        String end = path.substring(Math.max(path.lastIndexOf('/') + 1, path.length() - DIGITS));
-        return end.matches("[0-9]{" + DIGITS + "}")
-                ? Optional.of(Long.parseLong(end)).filter(number -> number < siblings)
-                : Optional.empty();
+    /** What the paths of all znodes below it begin with. */
+    String childPrefix() {
+        return path.equals("/") ? path : path + "/";
     }
 
     int size() {

@@ -1,7 +1,6 @@
 package dev.ensembled.zookeeper;
 
 import dev.ensembled.reconciler.observed.Member.HostPort;
-import dev.ensembled.reconciler.spec.model.SafeText;
 import dev.ensembled.zookeeper.SubtreeReport.Finding;
 import dev.ensembled.zookeeper.SubtreeReport.Found;
 import dev.ensembled.zookeeper.ZnodeBatch.Entry;
@@ -15,9 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
@@ -29,6 +26,7 @@ import org.apache.zookeeper.KeeperException.Code;
  *   <li>Read the snapshot to its end, which proves its checksum, and count the znodes of that part.
  *   <li>Read it again, and compare some znodes at a time with those of the ensemble, so that the memory does not depend on its size.
  *   <li>Write what is asked for, on the condition that it is still as it was compared.
+ *   <li>Advance the sequence counter of a znode to that of the backup, after the last of its children.
  * </ol>
  *
  * <p>Nothing is deleted. It can be repeated after it ended at any point: what was written is then as in the backup. One object is for one restore.
@@ -39,7 +37,6 @@ public final class SubtreeRestore {
     private static final int BATCH = 400;
 
     private static final int BATCH_BYTES = 4 * 1024 * 1024;
-    private static final int FIRST = 5;
 
     private static final Set<Code> CHANGED =
             EnumSet.of(Code.NODEEXISTS, Code.NONODE, Code.BADVERSION, Code.NOCHILDRENFOREPHEMERALS);
@@ -49,6 +46,7 @@ public final class SubtreeRestore {
     private final SubtreePart part;
     private final Consumer<SubtreeReport> progress;
     private final Map<Finding, Found> found = new EnumMap<>(Finding.class);
+    private Found counters = Found.NONE;
     private boolean withTtl = true;
     private long total;
     private long compared;
@@ -104,6 +102,8 @@ public final class SubtreeRestore {
 
     private void compareAll(ServerSession session) throws IOException, InterruptedException, KeeperException {
         try (SnapshotZnodes znodes = new SnapshotZnodes(snapshot.open())) {
+            SequenceNumbers numbers = session.sequenceNumbers(
+                    part.create(), path -> counters = counters.and(path), path -> add(Finding.LOW_NUMBERS, path));
             List<StoredZnode> batch = new ArrayList<>();
             int bytes = 0;
             for (Optional<StoredZnode> next = znodes.next(); next.isPresent(); next = znodes.next()) {
@@ -113,12 +113,13 @@ public final class SubtreeRestore {
                     bytes += znode.size();
                 }
                 if (batch.size() == BATCH || bytes > BATCH_BYTES) {
-                    compare(session, batch);
+                    compare(session, batch, numbers);
                     batch.clear();
                     bytes = 0;
                 }
             }
-            compare(session, batch);
+            compare(session, batch, numbers);
+            numbers.end();
         }
     }
 
@@ -130,7 +131,7 @@ public final class SubtreeRestore {
         return today;
     }
 
-    private void compare(ServerSession session, List<StoredZnode> znodes)
+    private void compare(ServerSession session, List<StoredZnode> znodes, SequenceNumbers numbers)
             throws IOException, InterruptedException, KeeperException {
         List<StoredZnode> lasting = new ArrayList<>();
         for (StoredZnode znode : znodes) {
@@ -159,13 +160,16 @@ public final class SubtreeRestore {
                 }
             }
         }
-        create(session, batch, missing);
+        create(batch, missing);
         overwrite(batch, different);
+        for (Entry entry : batch.entries()) {
+            numbers.next(entry);
+        }
         compared += znodes.stream().filter(znode -> part.contains(znode.path())).count();
         progress.accept(report(false));
     }
 
-    private void create(ServerSession session, ZnodeBatch batch, List<Entry> missing)
+    private void create(ZnodeBatch batch, List<Entry> missing)
             throws IOException, InterruptedException, KeeperException {
         if (!part.create()) {
             missing.forEach(entry -> add(Finding.MISSING, entry.stored().path()));
@@ -178,19 +182,9 @@ public final class SubtreeRestore {
             batch.create(
                     missing.stream().filter(entry -> entry.written() != Code.OK).toList(), false);
         }
-        Map<String, Long> highest = new TreeMap<>();
         for (Entry entry : missing) {
-            StoredZnode stored = entry.stored();
-            if (written(entry, Finding.CREATED)) {
-                if (stored.mode().isTTL() && !withTtl) {
-                    add(Finding.WITHOUT_TTL, stored.path());
-                }
-                stored.number().ifPresent(number -> highest.merge(stored.parent(), number, Math::max));
-            }
-        }
-        for (Map.Entry<String, Long> each : highest.entrySet()) {
-            if (!session.sequenceNumbers(each.getKey()).passed(each.getValue())) {
-                add(Finding.LOW_NUMBERS, each.getKey());
+            if (written(entry, Finding.CREATED) && entry.stored().mode().isTTL() && !withTtl) {
+                add(Finding.WITHOUT_TTL, entry.stored().path());
             }
         }
     }
@@ -225,15 +219,10 @@ public final class SubtreeRestore {
     }
 
     private void add(Finding finding, String path) {
-        Found before = found.getOrDefault(finding, new Found(0, List.of()));
-        List<String> first = before.first();
-        if (first.size() < FIRST) {
-            first = Stream.concat(first.stream(), Stream.of(SafeText.of(path))).toList();
-        }
-        found.put(finding, new Found(before.count() + 1, first));
+        found.put(finding, found.getOrDefault(finding, Found.NONE).and(path));
     }
 
     private SubtreeReport report(boolean done) {
-        return new SubtreeReport(total, compared, found, done, null);
+        return new SubtreeReport(total, compared, found, counters, done, null);
     }
 }

@@ -54,6 +54,11 @@ final class ZnodeBatch {
             return read != Code.NONODE;
         }
 
+        /** As it was read; only if it exists. */
+        Stat stat() {
+            return stat;
+        }
+
         /** Whether a session has made it for itself. */
         boolean belongsToSession() {
             return stat.getEphemeralOwner() != 0;

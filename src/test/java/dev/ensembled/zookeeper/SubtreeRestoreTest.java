@@ -98,6 +98,8 @@ class SubtreeRestoreTest {
                 "/kafka/config/topics",
                 "/kafka/configuration",
                 "/queue",
+                "/consumed",
+                "/recreated",
                 "/team",
                 "/team/data",
                 "/team/secret",
@@ -117,6 +119,11 @@ class SubtreeRestoreTest {
             items.add(Op.create("/queue/item-", new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL));
             if (item < 590) {
                 items.add(Op.delete("/queue/item-" + "%010d".formatted(item), -1));
+            }
+        }
+        for (String queue : List.of("/consumed", "/recreated", "/command")) {
+            for (int item = 0; item < 10; item++) {
+                client.delete(enqueue(queue), -1);
             }
         }
         client.multi(items);
@@ -173,6 +180,10 @@ class SubtreeRestoreTest {
         Map<Finding, Long> counts = new HashMap<>();
         report.found().forEach((finding, found) -> counts.put(finding, found.count()));
         return counts;
+    }
+
+    private static String enqueue(String queue) throws Exception {
+        return client.create(queue + "/item-", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL);
     }
 
     private static void delete(String path) throws Exception {
@@ -245,7 +256,52 @@ class SubtreeRestoreTest {
         assertThat(counts(restore("/queue", true, false))).doesNotContainKey(Finding.LOW_NUMBERS);
 
         String next = client.create("/queue/item-", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL);
-        assertThat(next).isGreaterThan("/queue/item-0000000599");
+        assertThat(next).isEqualTo("/queue/item-0000000600");
+    }
+
+    @Test
+    void queueWhoseItemsWereAllConsumedGoesOnCounting() throws Exception {
+        delete("/consumed");
+
+        assertThat(restore("/consumed", false, false).counters()).isEqualTo(new Found(1, List.of("/consumed")));
+        restore("/consumed", true, false);
+
+        assertThat(client.getChildren("/consumed", false)).isEmpty();
+        assertThat(enqueue("/consumed")).isEqualTo("/consumed/item-0000000010");
+        assertThat(restore("/consumed", true, false).counters().count())
+                .as("repeated")
+                .isZero();
+        assertThat(enqueue("/consumed")).isEqualTo("/consumed/item-0000000011");
+    }
+
+    @Test
+    void queueThatItsApplicationHasCreatedAgainGoesOnCounting() throws Exception {
+        delete("/recreated");
+        client.create("/recreated", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        enqueue("/recreated");
+
+        restore("/recreated", false, false);
+        assertThat(enqueue("/recreated")).as("after a plan").isEqualTo("/recreated/item-0000000001");
+        restore("/recreated", true, false);
+
+        assertThat(enqueue("/recreated")).isEqualTo("/recreated/item-0000000010");
+    }
+
+    @Test
+    void counterThatIsTooFarBehindIsReportedAndLeftAlone() throws Exception {
+        client.create("/busy", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        List<String> leftBehind = new ArrayList<>();
+        long end = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+        try (ServerSession session = ServerSession.open(servers.address(1), List.of(RealServers.PASSWORD), end)) {
+            ZnodeBatch batch = session.batch(List.of(new StoredZnode("/busy", null, Ids.OPEN_ACL_UNSAFE, 0, 200_001)));
+            batch.read();
+            SequenceNumbers numbers = session.sequenceNumbers(true, path -> {}, leftBehind::add);
+
+            numbers.next(batch.entries().get(0));
+            numbers.end();
+        }
+        assertThat(leftBehind).containsExactly("/busy");
+        assertThat(enqueue("/busy")).isEqualTo("/busy/item-0000000000");
     }
 
     @Test
@@ -389,7 +445,10 @@ class SubtreeRestoreTest {
             assertThat(plan.code()).as(plan.err()).isZero();
             assertThat(plan.out())
                     .contains(
-                            "        1 to be created\n            /command\nNothing was changed. To create what is missing: --backup 2026-12-24T03:00:00Z --yes\n");
+                            "        1 to be created\n            /command\n",
+                            "        1 whose sequence counter is to be advanced to that of the backup\n            /command\n",
+                            "Nothing was changed. To create what is missing: --backup 2026-12-24T03:00:00Z --yes\n",
+                            "sequence numbers used after the backup will be used again");
             assertThat(client.exists("/command", false)).isNull();
 
             command.add("--yes");

@@ -7,7 +7,9 @@ import dev.ensembled.zookeeper.SubtreeReport.Found;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** How a part of a backup compares with an ensemble, as lines. Pure. */
 public final class SubtreeText {
@@ -16,20 +18,42 @@ public final class SubtreeText {
 
     private SubtreeText() {}
 
-    /** Returns a line for each kind of znodes, with the first few paths below it. */
-    public static List<String> of(SubtreeReport report) {
+    /**
+     * Returns a line for each kind of znodes, with the first few paths below it.
+     *
+     * @param isPlan whether nothing was written
+     */
+    public static List<String> of(SubtreeReport report, boolean isPlan) {
         List<String> lines = new ArrayList<>();
         for (Finding finding : Finding.values()) {
-            Found found = report.found().get(finding);
-            if (found != null && found.count() > 0) {
-                lines.add("  %7d %s".formatted(found.count(), finding.text()));
-                if (!COUNTED.contains(finding)) {
-                    found.first().forEach(path -> lines.add("            " + SafeText.of(path)));
-                    long more = found.count() - found.first().size();
-                    lines.addAll(more > 0 ? List.of("            and " + more + " more") : List.of());
-                }
-            }
+            add(lines, report.found().get(finding), finding.text(), !COUNTED.contains(finding));
         }
+        String counters = "whose sequence counter " + (isPlan ? "is to be" : "was") + " advanced to that of the backup";
+        add(lines, report.counters(), counters, true);
         return lines;
+    }
+
+    /** Returns the warning for znodes that were deleted since the backup, since their counters are gone with them; empty if there are none. */
+    public static Optional<String> warning(SubtreeReport report) {
+        boolean wereDeleted = report.counters().count() > 0
+                || Stream.of(Finding.MISSING, Finding.CREATED, Finding.LOW_NUMBERS)
+                        .anyMatch(report.found()::containsKey);
+        return wereDeleted
+                ? Optional.of(
+                        "Warning: below a znode that was deleted, sequence numbers used after the backup will be used again."
+                                + " Restart applications that remember them: Kafka ignores change notifications with numbers it has seen.")
+                : Optional.empty();
+    }
+
+    private static void add(List<String> lines, Found found, String text, boolean withPaths) {
+        if (found == null || found.count() == 0) {
+            return;
+        }
+        lines.add("  %7d %s".formatted(found.count(), text));
+        if (withPaths) {
+            found.first().forEach(path -> lines.add("            " + SafeText.of(path)));
+            long more = found.count() - found.first().size();
+            lines.addAll(more > 0 ? List.of("            and " + more + " more") : List.of());
+        }
     }
 }
