@@ -4,6 +4,7 @@ import static dev.ensembled.local.LocalEnsemble.ID;
 import static dev.ensembled.local.LocalEnsemble.address;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ensembled.backup.EarlierSession;
 import dev.ensembled.backup.PairingClient;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.rollout.Decision;
@@ -29,7 +30,11 @@ import org.junit.jupiter.api.io.TempDir;
 class LocalBackupTest {
     private static final EnsembleSpec SPEC = SpecBuilder.voters(3)
             .jvm("128Mi")
-            .config(Map.of("extendedTypesEnabled", "true"))
+            .config(Map.of(
+                    "extendedTypesEnabled",
+                    "true",
+                    "maxSessionTimeout",
+                    Integer.toString(EarlierSession.TIMEOUT_MILLIS)))
             .rollout(RolloutBuilder.unsettled())
             .backup(new BackupSpec(null, null, null, null))
             .build();
@@ -38,6 +43,7 @@ class LocalBackupTest {
     Path dir;
 
     private LocalEnsemble ensemble;
+    private EarlierSession session;
 
     @BeforeEach
     void open() throws IOException {
@@ -46,6 +52,9 @@ class LocalBackupTest {
 
     @AfterEach
     void endEveryServer() throws IOException {
+        if (session != null) {
+            session.close();
+        }
         ensemble.close();
     }
 
@@ -60,6 +69,8 @@ class LocalBackupTest {
             ensemble.drive(result -> client.acknowledged() > 20);
             written = client.acknowledged();
         }
+        session = new EarlierSession(
+                address(ensemble.observe(Desired.of(ID, SPEC, 1)), 3).toString());
         ask(Requests.BACK_UP, "now");
         Backup newest = ensemble.drive(
                         result -> "now".equals(result.status().backup().handledRequest())
@@ -78,13 +89,14 @@ class LocalBackupTest {
                 result.decision().closedGate().filter(Gate.DATA_LOST::equals).isPresent());
         ask(Requests.RESTORE, newest.time());
 
-        // Then all of them have the data of the backup
+        // Then all of them have the data of the backup, and none of its sessions
         ensemble.drive(result -> result.decision() instanceof Decision.Done
                 && result.status().memory().handledRestore() != null);
         for (int member = 1; member <= 3; member++) {
-            assertThat(PairingClient.pairsAt(address(ensemble.observe(Desired.of(ID, SPEC, 1)), member)
-                            .toString()))
-                    .isGreaterThanOrEqualTo(written);
+            String server =
+                    address(ensemble.observe(Desired.of(ID, SPEC, 1)), member).toString();
+            session.requireEndedAt(server);
+            assertThat(PairingClient.pairsAt(server)).isGreaterThanOrEqualTo(written);
         }
     }
 
