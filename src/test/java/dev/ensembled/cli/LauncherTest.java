@@ -3,6 +3,7 @@ package dev.ensembled.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.ensembled.reconciler.Golden;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +49,7 @@ class LauncherTest {
 
     @BeforeEach
     void makeSourceTree() throws IOException {
-        Path root = Path.of(System.getProperty("ensembled.root"));
+        Path root = Golden.projectRoot();
         for (String launcher : List.of("ensembled", "src/main/package/ensembled")) {
             script(launcher, Files.readString(root.resolve(launcher)));
         }
