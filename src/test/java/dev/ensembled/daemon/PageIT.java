@@ -82,7 +82,9 @@ class PageIT {
         // Then the page shows the closed gate, what follows it, and the command that opens it
         ensemble.locator(".gatebox h2 code:text-is('paused')").waitFor();
         assertThat(ensemble.locator("dd:has-text('<b>audit</b>')").count()).isPositive();
-        assertThat(ensemble.locator(".step.next .what").allInnerTexts()).hasSize(3);
+        assertThat(ensemble.locator(".step.next .what").allInnerTexts())
+                .hasSize(4)
+                .startsWith("apply Configuration/production");
         violatesNothing(ensemble);
         String command = ensemble.locator(".gatebox .command code").innerText();
         assertThat(command).startsWith("ensembled resume production ");
