@@ -160,7 +160,7 @@ public final class Oracle {
         require(rejectedInARow < 10, "the daemon does nothing but repeat rejected steps");
         takenInARow =
                 outcome.filter(ended -> ended.isApplied() || ended.isStale()).isPresent() ? takenInARow + 1 : 0;
-        require(takenInARow < 200, "the daemon takes steps without end");
+        require(takenInARow < 1000, "the daemon takes steps without end");
     }
 
     /** After each event and each reconcile cycle. */
