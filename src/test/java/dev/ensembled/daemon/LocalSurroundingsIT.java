@@ -129,6 +129,7 @@ class LocalSurroundingsIT {
         }
     }
 
+    @Tag("long")
     @Test
     void planMayTakeLongerThanAConnectionMayBeIdle() throws Exception {
         daemon = LocalDaemon.start(dir, "-Dquarkus.http.idle-timeout=1s");

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -114,6 +115,7 @@ class ClusterRulesIT extends StoreFixture {
         assertThat(seen.members().get(0).instance().orElseThrow().revision()).isEqualTo(name);
     }
 
+    @Tag("long")
     @Test
     void nothingIsLeftInMemoryOfARemovedEnsemble() {
         id = new EnsembleId(cluster.namespace, "forgotten");

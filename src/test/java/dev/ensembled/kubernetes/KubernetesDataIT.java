@@ -26,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +46,7 @@ class KubernetesDataIT extends KubernetesFixture {
         }
     }
 
+    @Tag("long")
     @ParameterizedTest
     @CsvSource({"3.8.6, networkPolicy: {}", "3.9.5, tls: {quorum: true}"})
     void dataIsCopiedUnderLoadAndPutBack(String version, String more) throws Exception {
