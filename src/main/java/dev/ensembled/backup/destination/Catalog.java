@@ -68,8 +68,7 @@ public final class Catalog {
                 snapshot.bytes(),
                 Duration.between(begun.instant(), clock.instant()).toSeconds(),
                 begun.version(),
-                begun.upgrade(),
-                begun.rollback());
+                begun.upgrade());
         byte[] json = BackupRecord.of(ensemble, backup, sent[0].checksum(), settings, last)
                 .toJson();
         try {

@@ -87,9 +87,7 @@ public final class BackupTable {
                 size(backup.bytes()),
                 took(backup),
                 text(backup.zxid()),
-                text(backup.version())
-                        + (backup.upgrade() == null ? "" : ", before " + text(backup.upgrade()))
-                        + (backup.rollback() == null ? "" : ", before the rollback to " + text(backup.rollback())));
+                text(backup.version()) + (backup.upgrade() == null ? "" : ", before " + text(backup.upgrade())));
     }
 
     /** Returns one backup in a line. */

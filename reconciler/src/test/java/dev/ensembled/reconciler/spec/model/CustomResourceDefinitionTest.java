@@ -55,9 +55,7 @@ class CustomResourceDefinitionTest {
                         "failedSanityTest",
                         "version",
                         "restoring",
-                        "handledRestore",
-                        "untouched",
-                        "rollback");
+                        "handledRestore");
     }
 
     private static Map<String, JSONSchemaProps> properties() {
