@@ -107,10 +107,12 @@ class PlanIT {
     @Test
     @Order(2)
     void refusedChangeIsNamedAndNothingIsStored() {
+        long generation = ensemble.resource().getMetadata().getGeneration();
+
         FilePlan shrunk = forwarded(file.with("storage: {size: 1Mi}"));
 
         assertThat(shrunk.exitCode()).isIn(1, 3);
-        assertThat(ensemble.resource().getMetadata().getGeneration()).isEqualTo(2);
+        assertThat(ensemble.resource().getMetadata().getGeneration()).isEqualTo(generation);
     }
 
     @Test
