@@ -41,6 +41,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The servers of an ensemble encrypt their connections to each other and to clients, and no write is lost on the way there. */
+@Tag("long")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class TlsIT {
     private static final int ELECTION_PORT = 3888;
@@ -100,7 +101,6 @@ class TlsIT {
 
     @Test
     @Order(3)
-    @Tag("long")
     void renewedCertificateIsRolledOutAndOneThatTheOthersWouldRefuseIsNot() {
         // When the certificate is replaced by one of another authority
         Instant start = Instant.now();
@@ -139,7 +139,6 @@ class TlsIT {
 
     @Test
     @Order(5)
-    @Tag("long")
     void revertInTheMiddleOfARollTurnsTlsOffAgain() {
         try (RollUnderLoad load = new RollUnderLoad(ensemble.pods(), ensemble.clientAddress())) {
             load.begin();
@@ -161,7 +160,6 @@ class TlsIT {
     /** Without a push, as cert-manager does it; the second certificate expires while the ensemble runs. */
     @Test
     @Order(6)
-    @Tag("long")
     void renewedCertificateIsReadWithoutARestartAlsoAfterTheFormerOneExpired() {
         STAGE.secret(QUORUM, AUTHORITY.issue());
         STAGE.awaitSettled(ensemble, STAGE.push(encrypted.maxClientConnections(74)));
@@ -193,7 +191,6 @@ class TlsIT {
 
     @Test
     @Order(7)
-    @Tag("long")
     void newEnsembleBeginsWithTlsAndServesOnlyClientsWithACertificate(@TempDir Path directory) throws Exception {
         STAGE.secret("solr-quorum-tls", AUTHORITY.issue());
         STAGE.secret("solr-client-tls", AUTHORITY.issue());
@@ -228,7 +225,6 @@ class TlsIT {
     /** The three steps to TLS for all clients, and the way back. */
     @Test
     @Order(8)
-    @Tag("long")
     void portWithoutTlsIsClosedWhenItsLastClientHasLeft(@TempDir Path directory) throws Exception {
         STAGE.secret("pinot-client-tls", AUTHORITY.issueFor("pinot", "pinot.example"));
         EnsembleFile file = STAGE.file("pinot", 3);
