@@ -41,7 +41,9 @@ final class DataLoss {
                 }
             }
         }
-        return unrecoverable(situation).or(() -> askedInSpiteOfARemedy(situation));
+        return unrecoverable(situation)
+                .or(() -> askedInSpiteOfARemedy(situation))
+                .or(() -> reportedLoss(situation));
     }
 
     /** A damaged file can look like a cause that has a remedy. No restore is offered then, but a person may still ask for one. */
@@ -179,6 +181,7 @@ final class DataLoss {
             return Optional.empty();
         }
         return Restoration.asked(situation)
+                .or(() -> reportedLoss(situation))
                 .or(() -> Optional.of(new Decision.Stalled(
                         Gate.DATA_LOST,
                         lost.stream()
@@ -194,6 +197,32 @@ final class DataLoss {
                                                 + " change keeps the members that still have data from serving, revert it first")
                                 + restoredHint(situation, lost)
                                 + survivorHint(situation, others) + backupHint(situation, others))));
+    }
+
+    /**
+     * The kubelet keeps restarting a container that refused its disk, and nothing is known about that disk until the container exits again. The
+     * reported loss stands meanwhile; otherwise the gate would alternate with {@link Gate#MEMBER_DOWN}, and notify each time. No step follows from it.
+     */
+    private static Optional<Decision> reportedLoss(Situation situation) {
+        Set<Integer> others = situation.counted().stream()
+                .filter(member -> !member.lostItsData() && !mayBeCheckingItsDisk(member))
+                .map(Member::id)
+                .collect(toSet());
+        if (!situation.serving().isEmpty()
+                || situation.counted().stream().noneMatch(DataLoss::mayBeCheckingItsDisk)
+                || Quorum.of(situation.members()).isFormedBy(others)) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(situation.observed().status().rollout())
+                .filter(reported -> Gate.DATA_LOST.toString().equals(reported.gate()))
+                .map(reported -> new Decision.Stalled(Gate.DATA_LOST, reported.reason()));
+    }
+
+    private static boolean mayBeCheckingItsDisk(Member member) {
+        return member.server().isDown()
+                && member.instance()
+                        .filter(instance -> instance.phase() == Phase.RUNNING)
+                        .isPresent();
     }
 
     /** The status is not written for each new zxid, so a member may have more than it says. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
 import dev.ensembled.reconciler.Scene;
+import dev.ensembled.reconciler.StatusSketch;
 import dev.ensembled.reconciler.observed.Instance.Disk;
 import dev.ensembled.reconciler.observed.Instance.StartPermit;
 import dev.ensembled.reconciler.observed.Membership;
@@ -14,6 +15,7 @@ import dev.ensembled.reconciler.rollout.Decision.Act;
 import dev.ensembled.reconciler.rollout.Decision.Stalled;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Memory;
 import dev.ensembled.reconciler.spec.model.Requests;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,6 +78,27 @@ class DataLossTest {
             assertThat(stalled.reason())
                     .contains("member 1 has a blank disk", "member 2", "1 of 3 voters have their data", "backup");
         });
+    }
+
+    @Test
+    void lossStaysReportedWhileAContainerChecksItsDiskAgain() {
+        Scene lost = Scene.of(3)
+                .ledByNobody()
+                .member(1)
+                .refusing(Disk.BLANK)
+                .member(2)
+                .starting()
+                .scene();
+        assertThat(decide(lost).closedGate()).isNotEqualTo(Optional.of(Gate.DATA_LOST));
+
+        lost.reported(StatusSketch.bootstrapped()
+                .closedGate("data-lost", "members 1 and 2 have blank disks", Scene.LONG_AGO)
+                .build());
+        assertThat(decide(lost)).isEqualTo(new Stalled(Gate.DATA_LOST, "members 1 and 2 have blank disks"));
+
+        // When its volume was restored, then its server answers, or fails for another reason
+        assertThat(decide(lost.member(2).looking().scene()).closedGate()).isNotEqualTo(Optional.of(Gate.DATA_LOST));
+        assertThat(decide(lost.member(2).crashed().scene()).closedGate()).isNotEqualTo(Optional.of(Gate.DATA_LOST));
     }
 
     @Test
