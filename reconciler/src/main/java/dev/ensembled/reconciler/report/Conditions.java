@@ -73,7 +73,7 @@ final class Conditions {
                 new ArrayList<>(progress(rejected.map(text::beside).orElse(text)));
         Optional<Condition> stopped = stopped(situation, decision);
         boolean runs = !Stop.isRecorded(situation);
-        conditions.add(runs ? available(observed) : condition("Available", false, STOPPED, "the ensemble is stopped"));
+        conditions.add(runs ? available(situation) : condition("Available", false, STOPPED, "the ensemble is stopped"));
         stopped.ifPresent(conditions::add);
         FaultTolerance.finding(situation, decision).map(this::tolerance).ifPresent(conditions::add);
         rejected.ifPresent(why -> conditions.add(condition(CHANGE_REJECTED, true, why.reason(), why.message())));
@@ -245,9 +245,12 @@ final class Conditions {
     }
 
     /** A member that cannot be read may be the leader: a follower serves only while it has one, and a pod is ready only while it serves. */
-    private Condition available(Observed observed) {
-        long serving = observed.members().stream().filter(Member::serves).count();
-        String count = serving + " of " + observed.members().size() + " members are serving; ";
+    private Condition available(Situation situation) {
+        Observed observed = situation.observed();
+        // The pods of removed members exist for a little longer, and would look like members that are down.
+        List<Member> members = situation.counted();
+        long serving = members.stream().filter(Member::serves).count();
+        String count = serving + " of " + members.size() + " members are serving; ";
         if (observed.leader().isPresent()) {
             return condition(
                     "Available",
@@ -255,8 +258,7 @@ final class Conditions {
                     "LeaderSeen",
                     count + "member " + observed.leader().get().id() + " leads");
         }
-        List<Member> unread =
-                observed.members().stream().filter(Member::isUnknown).toList();
+        List<Member> unread = members.stream().filter(Member::isUnknown).toList();
         if (serving > 0 && !unread.isEmpty()) {
             return condition("Available", true, "LeaderUnreadable", count + "their leader cannot be read");
         }
@@ -268,8 +270,7 @@ final class Conditions {
                         "Available",
                         "Unknown",
                         "MembersUnreadable",
-                        "no member is known to serve; " + unread.size() + " of "
-                                + observed.members().size() + " cannot be read")
+                        "no member is known to serve; " + unread.size() + " of " + members.size() + " cannot be read")
                 : condition("Available", false, "NoLeader", count + "no leader");
     }
 

@@ -270,6 +270,13 @@ class StatusReportTest {
     }
 
     @Test
+    void podOfARemovedMemberDoesNotCountAsAMemberThatIsDown() {
+        Scene scaledDown = Scene.of(3).place(4).starting().terminating().scene();
+
+        assertThat(condition(first(scaledDown), "Available").message()).startsWith("3 of 3 members are serving");
+    }
+
+    @Test
     void availabilityIsUnknownWhileNoMemberCanBeReadAndOneIsReady() {
         Condition available = condition(first(Scene.of(1).member(1).unknown().scene()), "Available");
 
