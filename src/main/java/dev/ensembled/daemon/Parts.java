@@ -115,9 +115,13 @@ final class Parts {
 
     @Produces
     @Singleton
-    Planner planner(PlatformRuntime runtime, Sources sources) {
+    Planner planner(Configuration configuration, PlatformRuntime runtime, Sources sources) {
         EnsembleForecast forecasts = new EnsembleForecast(runtime.store(), runtime.platform(), runtime.dryRun(), CLOCK);
-        return new Planner(runtime.store(), forecasts, sources.planned());
+        return new Planner(
+                runtime.store(),
+                forecasts,
+                sources.planned(),
+                configuration.destinations().byName().keySet());
     }
 
     @Produces

@@ -7,7 +7,9 @@ import dev.ensembled.reconciler.commitplan.EnsemblePlan;
 import dev.ensembled.reconciler.commitplan.SpecPlan;
 import dev.ensembled.reconciler.commitplan.SpecPlans;
 import dev.ensembled.reconciler.cycle.EnsembleStore;
+import dev.ensembled.reconciler.spec.model.BackupSpec;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
+import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import dev.ensembled.reconciler.spec.model.SafeText;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import dev.ensembled.reconciler.spec.read.CommitReader;
@@ -53,6 +55,7 @@ public final class Planner implements AutoCloseable {
 
     private final EnsembleStore store;
     private final EnsembleForecast forecasts;
+    private final Set<String> destinations;
     private final Map<String, PlannedSource> sources = new LinkedHashMap<>();
     private final ExecutorService threads = Executors.newFixedThreadPool(THREADS, work -> {
         Thread thread = new Thread(work, "plan");
@@ -82,9 +85,12 @@ public final class Planner implements AutoCloseable {
      * Creates a planner.
      *
      * @param sources the sources to which files may be pushed; at least one
+     * @param destinations the names of the daemon's backup destinations
      */
-    public Planner(EnsembleStore store, EnsembleForecast forecasts, List<PlannedSource> sources) {
+    public Planner(
+            EnsembleStore store, EnsembleForecast forecasts, List<PlannedSource> sources, Set<String> destinations) {
         this.store = store;
+        this.destinations = Set.copyOf(destinations);
         this.forecasts = forecasts;
         sources.forEach(source -> this.sources.put(source.name(), source));
     }
@@ -114,7 +120,9 @@ public final class Planner implements AutoCloseable {
                 .distinct()
                 .sorted()
                 .toList();
-        List<EnsemblePlan> plans = forecast(SpecPlans.of(parsed, decided, accepted), accepted, notes);
+        List<SpecPlan> specs = SpecPlans.of(parsed, decided, accepted);
+        specs.forEach(spec -> missingDestination(spec).ifPresent(notes::add));
+        List<EnsemblePlan> plans = forecast(specs, accepted, notes);
         return CommitPlan.of(
                 violations,
                 plans.stream()
@@ -122,6 +130,17 @@ public final class Planner implements AutoCloseable {
                         .sorted(EnsemblePlan.ORDER)
                         .toList(),
                 notes);
+    }
+
+    /** A forecast assumes that every backup succeeds, so it would not show this. */
+    private Optional<String> missingDestination(SpecPlan plan) {
+        return plan.wanted()
+                .map(EnsembleSpec::backup)
+                .map(BackupSpec::destination)
+                .filter(name -> !destinations.contains(name))
+                .map(name -> "the backups of " + plan.id()
+                        + " will fail, and hold its ZooKeeper upgrades, until the daemon has a" + " destination \""
+                        + name + "\": docs/backups.md#destinations");
     }
 
     private static EnsemblePlan withNotes(EnsemblePlan plan, ParsedCommit parsed) {

@@ -30,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -107,7 +108,8 @@ class PullRequestPlansTest {
                         new Origin("test", "here"),
                         new SpecReader("streaming", Policy.DEFAULT),
                         "clusters",
-                        () -> SourceContext.NONE)));
+                        () -> SourceContext.NONE)),
+                Set.of());
         commits = new SingleCommits(new GitSettings(
                 RemoteUrl.of(repo.url()),
                 "main",

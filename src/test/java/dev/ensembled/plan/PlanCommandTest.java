@@ -26,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -73,7 +74,8 @@ class PlanCommandTest {
         return new Planner(
                 store,
                 new EnsembleForecast(store, platform, platform, Clock.systemUTC()),
-                List.of(PlannerTest.source("default", directory)));
+                List.of(PlannerTest.source("default", directory)),
+                Set.of());
     }
 
     @AfterEach

@@ -79,7 +79,8 @@ class PlannerTest {
     private Planner planner(PlannedSource... sources) {
         ScenePlatform platform = new ScenePlatform();
         Clock clock = Clock.fixed(Scene.NOW, ZoneOffset.UTC);
-        return new Planner(store, new EnsembleForecast(store, platform, platform, clock), List.of(sources));
+        return new Planner(
+                store, new EnsembleForecast(store, platform, platform, clock), List.of(sources), Set.of("archive"));
     }
 
     /** Observes the scene; instances get another revision with any accepted change, and may be evicted. */
@@ -165,6 +166,19 @@ class PlannerTest {
         assertThat(kafka.evictions()).hasSize(3);
         // Nothing was changed by it
         assertThat(plan(file("kafka.yaml", yaml(3, 0, "60"))).result()).isEqualTo(Result.NO_CHANGES);
+    }
+
+    @Test
+    void backupsToADestinationThatTheDaemonLacksGetANote() {
+        accept(yaml(3, 0, "60"));
+
+        assertThat(plan(file("kafka.yaml", yaml(3, 0, "60") + "  backup: {}\n")).notes())
+                .singleElement()
+                .asString()
+                .contains("streaming/kafka will fail", "destination \"default\"");
+        assertThat(plan(file("kafka.yaml", yaml(3, 0, "60") + "  backup: {destination: archive}\n"))
+                        .notes())
+                .isEmpty();
     }
 
     @Test

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -41,7 +42,8 @@ class RealPlanTest {
         planner = new Planner(
                 ensemble.store(),
                 new EnsembleForecast(ensemble.store(), ensemble.platform(), ensemble.platform(), Clock.systemUTC()),
-                List.of(PlannerTest.source("default", "")));
+                List.of(PlannerTest.source("default", "")),
+                Set.of());
         ensemble.settle(Desired.of(LocalEnsemble.ID, spec(PlannerTest.yaml(3, 0, "60")), 1));
     }
 

@@ -36,7 +36,8 @@ public final class PlanRequestFuzz {
                     new Origin("https://git.example.org/config?ref=main", "here"),
                     new SpecReader("default", Set.of()),
                     "",
-                    () -> SourceContext.NONE)));
+                    () -> SourceContext.NONE)),
+            Set.of());
 
     private PlanRequestFuzz() {}
 
