@@ -50,8 +50,14 @@ final class BackupRestorer {
     private final Clock clock;
     private final Consumer<EnsembleId> changed;
     private final PerEnsemble<Begun> begun;
-    private final PerEnsemble<Boolean> cleaned;
+    private final PerEnsemble<Cleanup> cleanups;
     private final PerEnsemble<Check> lastCheck;
+
+    /** The last attempt to remove what a cancelled restore left behind. */
+    private enum Cleanup {
+        BEGUN,
+        FAILED
+    }
 
     /** For what a restore was begun: a change of the spec or another request may remove what made it fail, and more can be checked once a rollback has stopped the servers. */
     private record Cause(long generation, String request, boolean stopsServers) {
@@ -87,7 +93,7 @@ final class BackupRestorer {
         this.clock = clock;
         this.changed = changed;
         this.begun = state.perEnsemble(jobs::endRestore);
-        this.cleaned = state.perEnsemble();
+        this.cleanups = state.perEnsemble();
         this.lastCheck = state.perEnsemble();
     }
 
@@ -112,22 +118,24 @@ final class BackupRestorer {
         if (!mayBeCancelled) {
             return;
         }
-        Boolean succeededBefore = cleaned.put(id, true);
-        if (!Boolean.TRUE.equals(succeededBefore)) {
-            jobs.read(() -> {
-                try {
-                    data.clean(id);
-                } catch (IOException e) {
-                    // The next cycle retries; only the first failure is logged.
-                    cleaned.put(id, false);
-                    if (succeededBefore == null) {
-                        LogEntry.of("pods of a restore not removed, retrying")
-                                .with(LogKey.ENSEMBLE, id)
-                                .with(LogKey.REASON, e.getMessage())
-                                .warn(LOG);
-                    }
-                }
-            });
+        Cleanup last = cleanups.put(id, Cleanup.BEGUN);
+        if (last != Cleanup.BEGUN) {
+            jobs.read(() -> clean(id, last == Cleanup.FAILED));
+        }
+    }
+
+    /** After a failure, the next cycle retries. Only the first failure is logged. */
+    private void clean(EnsembleId id, boolean isRetry) {
+        try {
+            data.clean(id);
+        } catch (IOException e) {
+            cleanups.put(id, Cleanup.FAILED);
+            if (!isRetry) {
+                LogEntry.of("pods of a restore not removed, retrying")
+                        .with(LogKey.ENSEMBLE, id)
+                        .with(LogKey.REASON, e.getMessage())
+                        .warn(LOG);
+            }
         }
     }
 

@@ -85,6 +85,8 @@ class BackupRunsTest {
         private final CountDownLatch hanging = new CountDownLatch(1);
         private final AtomicInteger fills = new AtomicInteger();
         private volatile boolean hangs;
+        private volatile boolean hasLeftovers;
+        private final AtomicInteger failingCleanups = new AtomicInteger();
 
         @Override
         public void requireVolumes(Desired desired, Set<Integer> servers) {}
@@ -127,7 +129,12 @@ class BackupRunsTest {
         }
 
         @Override
-        public void clean(EnsembleId ensemble) {}
+        public void clean(EnsembleId ensemble) throws IOException {
+            if (failingCleanups.getAndDecrement() > 0) {
+                throw new IOException("the API server does not answer");
+            }
+            hasLeftovers = false;
+        }
     }
 
     /** A snapshot with one znode and one session. */
@@ -397,6 +404,20 @@ class BackupRunsTest {
     }
 
     /** As after somebody has deleted the resource: the new one does not remember the restore, and begins to start servers. */
+    @Test
+    void leftoversOfACancelledRestoreAreRemovedAlsoIfTheFirstAttemptsFail() {
+        data.hasLeftovers = true;
+        data.failingCleanups.set(2);
+        Desired withoutBackups = desired(KAFKA, SpecBuilder.voters(3).build());
+        EnsembleStatus cancelled =
+                EnsembleStatus.empty().withMemory(EnsembleStatus.Memory.NOTHING.handledRestore("cancel,1"));
+
+        Awaitility.await().untilAsserted(() -> {
+            runs.observe(withoutBackups, cancelled);
+            assertThat(data.hasLeftovers).isFalse();
+        });
+    }
+
     @Test
     void restoreThatIsForgottenEnds() throws Exception {
         backUp("own");
