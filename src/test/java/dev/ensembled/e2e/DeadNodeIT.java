@@ -70,9 +70,6 @@ class DeadNodeIT {
             TestCluster.kubectl("delete", "node", lost.node(), "--ignore-not-found")
                     .run();
             faults.startNode(lost.node());
-            await(lost.node() + " has registered")
-                    .atMost(LONG_ENOUGH)
-                    .until(() -> STAGE.client().nodes().withName(lost.node()).get() != null);
             TestCluster.kubectl("wait", "node/" + lost.node(), "--for=condition=Ready", "--timeout=50s")
                     .run();
         }

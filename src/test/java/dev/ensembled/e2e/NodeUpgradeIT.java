@@ -117,9 +117,6 @@ class NodeUpgradeIT {
                 } finally {
                     // It registers as a new Node, and no claim leads to its former disks any more
                     faults.startNode(node);
-                    await(node + " has registered")
-                            .atMost(LONG_ENOUGH)
-                            .until(() -> STAGE.client().nodes().withName(node).get() != null);
                     TestCluster.kubectl("uncordon", node).run();
                 }
                 awaitFullStrength(ensemble);

@@ -47,7 +47,7 @@ public final class ClusterFaults {
 
     /**
      * Starts a node. Its kubelet ends when it starts before containerd answers ("server is not initialized yet"), and is not
-     * started again by the cluster, so it is started until it stays.
+     * started again by the cluster, so it is started until it stays. A Node that was deleted has registered again on return.
      */
     public void startNode(String node) {
         start(node);
@@ -60,6 +60,10 @@ public final class ClusterFaults {
             }
             return stays;
         });
+        await(node + " has registered").atMost(Duration.ofMinutes(2)).until(() -> !TestCluster.kubectl(
+                        "get", "node", node, "--ignore-not-found")
+                .run()
+                .isBlank());
     }
 
     private void start(String component) {
