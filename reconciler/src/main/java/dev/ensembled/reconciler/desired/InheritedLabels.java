@@ -1,5 +1,6 @@
 package dev.ensembled.reconciler.desired;
 
+import dev.ensembled.reconciler.spec.validation.ServiceRule;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -7,7 +8,8 @@ import java.util.TreeMap;
 
 /**
  * The labels of a resource that its objects get, too, such as those of a team or a cost center. By other labels, tools find what belongs
- * to them: Argo CD, Flux, kapp or the addon manager would prune an object that has such a label and is not in their sources.
+ * to them: Argo CD, Flux, kapp or the addon manager would prune an object that has such a label and is not in their sources. A label that publishes
+ * a Service is not inherited either: it belongs in {@code spec.service}, where the exposure policy applies.
  */
 final class InheritedLabels {
     /** Labels below these domains have a meaning for a tool. */
@@ -29,7 +31,7 @@ final class InheritedLabels {
     static SortedMap<String, String> of(Map<String, String> labels) {
         SortedMap<String, String> inherited = new TreeMap<>();
         labels.forEach((key, value) -> {
-            if (key.equals(PART_OF) || !isOfTool(key)) {
+            if (key.equals(PART_OF) || !(isOfTool(key) || ServiceRule.isExposing(key))) {
                 inherited.put(key, value);
             }
         });

@@ -245,13 +245,22 @@ class ManifestsTest {
     void labelsOfTheResourceAreOnAllObjectsAndNotOnPods() throws IOException {
         Desired desired = desired(MINIMAL)
                 .with(Map.of(
-                        "team", "payments",
-                        "acme.com/cost-center", "4711",
-                        "app.kubernetes.io/part-of", "shop",
-                        "app.kubernetes.io/instance", "an-application",
-                        "argocd.argoproj.io/instance", "an-application",
-                        "kustomize.toolkit.fluxcd.io/name", "apps",
-                        "kapp.k14s.io/app", "1"));
+                        "team",
+                        "payments",
+                        "acme.com/cost-center",
+                        "4711",
+                        "app.kubernetes.io/part-of",
+                        "shop",
+                        "app.kubernetes.io/instance",
+                        "an-application",
+                        "argocd.argoproj.io/instance",
+                        "an-application",
+                        "kustomize.toolkit.fluxcd.io/name",
+                        "apps",
+                        "mirror.linkerd.io/exported",
+                        "true",
+                        "kapp.k14s.io/app",
+                        "1"));
         Map<String, String> inherited =
                 Map.of("team", "payments", "acme.com/cost-center", "4711", "app.kubernetes.io/part-of", "shop");
 

@@ -7,8 +7,11 @@ import dev.ensembled.reconciler.desired.Manifests;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import dev.ensembled.reconciler.spec.read.ParsedCommit;
+import dev.ensembled.reconciler.spec.read.SourceFile;
+import dev.ensembled.reconciler.spec.read.SpecReader;
 import dev.ensembled.reconciler.spec.validation.Policy;
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -78,6 +81,25 @@ class ClientFieldsTest {
                 .singleElement()
                 .satisfies(violation -> assertThat(violation.message()).contains("ENSEMBLED_EXPOSURE=external"));
         assertThat(manifests(line).statefulSet()).isEqualTo(manifests("").statefulSet());
+    }
+
+    @Test
+    void exposingLabelOfTheResourceGetsANoteThatItHasNoEffect() {
+        ParsedCommit read = new SpecReader("zookeeper", Policy.DEFAULT)
+                .read(
+                        List.of(
+                                SourceFile.of(
+                                        "kafka.yaml",
+                                        """
+                apiVersion: ensembled.dev/v1beta1
+                kind: ZooKeeperEnsemble
+                metadata: {name: solr-zk, labels: {mirror.linkerd.io/exported: "true"}}
+                spec: {version: 3.9.5, voters: 3}
+                """)));
+
+        assertThat(read.violations()).isEmpty();
+        assertThat(read.ensembles().get(0).notes())
+                .anySatisfy(note -> assertThat(note.message()).contains("move it to spec.service.labels"));
     }
 
     @Test

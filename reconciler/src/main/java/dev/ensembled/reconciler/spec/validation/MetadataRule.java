@@ -131,6 +131,11 @@ public final class MetadataRule {
                                 + " are reserved for ensembled and for requests by kubectl: remove it");
             } else if (!SelectorRule.isKey(key)) {
                 SelectorRule.refuseKey(entry.key(), path + "." + key, findings);
+            } else if (labels && ServiceRule.isExposing(key)) {
+                findings.note(
+                        entry.key(),
+                        path + "." + key,
+                        "is not copied to the Services: to publish the ensemble, move it to spec.service.labels");
             }
             string(entry, path + "." + key, (value, at) -> {
                 if (labels && !SelectorRule.isValue(value.text())) {

@@ -46,7 +46,8 @@ public record ServiceRule(Exposure allowed) implements SpecRule {
                         .anyMatch(ServiceRule::isExposing);
     }
 
-    private static boolean isExposing(String key) {
+    /** Whether a label or annotation with this key makes a well-known controller publish a Service. */
+    public static boolean isExposing(String key) {
         return EXPOSING.stream().anyMatch(key.toLowerCase(Locale.ROOT)::startsWith);
     }
 
