@@ -3,6 +3,8 @@ FROM eclipse-temurin:17-jre
 
 WORKDIR /opt/ensembled
 COPY target/quarkus-app/lib/ lib/
+# The earlier versions of ZooKeeper that `ensembled local` can run; .dockerignore keeps Jetty out.
+COPY target/local-servers/ local-servers/
 COPY target/quarkus-app/quarkus/ quarkus/
 COPY target/quarkus-app/app/ app/
 COPY target/quarkus-app/quarkus-run.jar src/main/package/daemon.options src/main/package/image.options ./

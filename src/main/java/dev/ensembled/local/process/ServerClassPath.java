@@ -21,7 +21,7 @@ import org.apache.zookeeper.Version;
  * that this works whether the daemon runs from its package, in development mode or in a test.
  *
  * <p>The others are in the directory {@code local-servers} beside the daemon: Jetty and the metrics provider, and a subdirectory for each
- * additional version of ZooKeeper. The image has no such directory; a server without these jars runs without its AdminServer.
+ * additional version of ZooKeeper. The image has only those subdirectories, so its servers run without AdminServer and metrics.
  */
 public record ServerClassPath(List<Path> jars) {
     private static final List<String> NEEDED = List.of(
