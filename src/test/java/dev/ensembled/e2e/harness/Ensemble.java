@@ -66,25 +66,23 @@ public final class Ensemble implements AutoCloseable {
         return client.genericKubernetesResources(RESOURCE).inNamespace(namespace);
     }
 
+    ReportedStatus reported() {
+        return new ReportedStatus(resource());
+    }
+
     /** The field of the status at this path, as text; empty if it is not there. */
     public String status(Object... path) {
-        GenericKubernetesResource resource = resource();
-        if (resource == null || resource.get("status") == null) {
-            return "";
-        }
-        Map<String, Object> status = resource.get("status");
-        Object value = GenericKubernetesResource.get(status, path);
-        return Objects.toString(value, "");
+        return reported().field(path);
     }
 
     /** The status of a condition: True, False, or empty. */
     public String condition(String type) {
-        return condition(type, "status");
+        return reported().condition(type, "status");
     }
 
     /** The reason of a condition. */
     public String reason(String type) {
-        return condition(type, "reason");
+        return reported().condition(type, "reason");
     }
 
     /** The messages of the ensemble's events with this reason. */
@@ -98,20 +96,7 @@ public final class Ensemble implements AutoCloseable {
 
     /** The message of a condition. */
     public String message(String type) {
-        return condition(type, "message");
-    }
-
-    private String condition(String type, String field) {
-        GenericKubernetesResource resource = resource();
-        List<Map<String, Object>> conditions =
-                resource == null || resource.get("status") == null ? null : resource.get("status", "conditions");
-        return conditions == null
-                ? ""
-                : conditions.stream()
-                        .filter(c -> type.equals(c.get("type")))
-                        .map(c -> Objects.toString(c.get(field), ""))
-                        .findFirst()
-                        .orElse("");
+        return reported().condition(type, "message");
     }
 
     /** The whole status, for the message of a failed assertion. */

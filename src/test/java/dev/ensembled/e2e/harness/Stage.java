@@ -22,6 +22,9 @@ public final class Stage implements BeforeAllCallback, AfterTestExecutionCallbac
     /** Far more than any scenario needs, since other scenarios run beside it. */
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
+    /** For states that last. The API server shares the machine with the servers, and faster polling slows them down. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
+
     private static final Duration FETCH_INTERVAL = Duration.ofSeconds(10);
     /** Opens the web port: scenarios read the daemon's page by the address of its pod, which is closed by default. */
     private static final String OPEN = "ENSEMBLED_WEB_NETWORK=true";
@@ -153,6 +156,7 @@ public final class Stage implements BeforeAllCallback, AfterTestExecutionCallbac
         try {
             await(ensemble.name() + " settles at " + commit)
                     .atMost(TIMEOUT)
+                    .pollInterval(POLL_INTERVAL)
                     .ignoreExceptions() // the API server may be away for a while
                     .until(() -> isSettled(ensemble, commit));
         } catch (ConditionTimeoutException e) {
@@ -161,19 +165,10 @@ public final class Stage implements BeforeAllCallback, AfterTestExecutionCallbac
     }
 
     private static boolean isSettled(Ensemble ensemble, String commit) {
-        // In this order: each call reads again, and a Ready of an earlier spec would be taken for that of this commit.
-        return isDecidedFor(ensemble, commit)
-                && ensemble.condition("Ready").equals("True")
+        ReportedStatus status = ensemble.reported();
+        return status.isAbout(commit)
+                && status.condition("Ready", "status").equals("True")
                 && ensemble.servesAtNewestRevision();
-    }
-
-    /** Whether the status is about the spec of this commit. */
-    private static boolean isDecidedFor(Ensemble ensemble, String commit) {
-        String generation = ensemble.resource() == null
-                ? ""
-                : ensemble.resource().getMetadata().getGeneration().toString();
-        return ensemble.status("observedGeneration").equals(generation)
-                && ensemble.status("source", "commit").equals(commit);
     }
 
     /** Waits until the ensemble stalls for this reason, and returns the message. */
@@ -181,9 +176,12 @@ public final class Stage implements BeforeAllCallback, AfterTestExecutionCallbac
         try {
             await(ensemble.name() + " stalls by " + reason)
                     .atMost(TIMEOUT)
+                    .pollInterval(POLL_INTERVAL)
                     .ignoreExceptions() // the API server may be away for a while
-                    .until(() -> ensemble.condition("Stalled").equals("True")
-                            && ensemble.reason("Stalled").equals(reason));
+                    .until(
+                            ensemble::reported,
+                            status -> status.condition("Stalled", "status").equals("True")
+                                    && status.condition("Stalled", "reason").equals(reason));
         } catch (ConditionTimeoutException e) {
             throw new AssertionError(e.getMessage() + "; its status: " + ensemble.wholeStatus(), e);
         }
@@ -211,8 +209,10 @@ public final class Stage implements BeforeAllCallback, AfterTestExecutionCallbac
         try {
             await(ensemble.name() + " is held by " + gate)
                     .atMost(TIMEOUT)
-                    .until(() -> isDecidedFor(ensemble, commit)
-                            && ensemble.status("rollout", "gate").equals(gate));
+                    .until(
+                            ensemble::reported,
+                            status -> status.isAbout(commit)
+                                    && status.field("rollout", "gate").equals(gate));
         } catch (ConditionTimeoutException e) {
             throw new AssertionError(e.getMessage() + "; its status: " + ensemble.wholeStatus(), e);
         }
