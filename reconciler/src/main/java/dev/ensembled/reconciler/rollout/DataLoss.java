@@ -14,11 +14,13 @@ import dev.ensembled.reconciler.spec.model.BackupStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.MemberStatus;
 import dev.ensembled.reconciler.spec.model.Requests;
 import dev.ensembled.reconciler.spec.model.Zxid;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Members that count in the membership and cannot serve in it: members that lost their data (docs/invariants.md, rule
@@ -204,25 +206,26 @@ final class DataLoss {
      * reported loss stands meanwhile; otherwise the gate would alternate with {@link Gate#MEMBER_DOWN}, and notify each time. No step follows from it.
      */
     private static Optional<Decision> reportedLoss(Situation situation) {
-        Set<Integer> others = situation.counted().stream()
-                .filter(member -> !member.lostItsData() && !mayBeCheckingItsDisk(member))
-                .map(Member::id)
-                .collect(toSet());
-        if (!situation.serving().isEmpty()
-                || situation.counted().stream().noneMatch(DataLoss::mayBeCheckingItsDisk)
-                || Quorum.of(situation.members()).isFormedBy(others)) {
-            return Optional.empty();
-        }
         return Optional.ofNullable(situation.observed().status().rollout())
                 .filter(reported -> Gate.DATA_LOST.toString().equals(reported.gate()))
+                .filter(reported ->
+                        situation.serving().isEmpty() && awaitsDiskChecks(situation, Instant.parse(reported.since())))
                 .map(reported -> new Decision.Stalled(Gate.DATA_LOST, reported.reason()));
     }
 
-    private static boolean mayBeCheckingItsDisk(Member member) {
-        return member.server().isDown()
+    /** Whether a quorum of data depends on containers that have just been restarted. A pod that is newer than the report may have a restored volume. */
+    private static boolean awaitsDiskChecks(Situation situation, Instant reported) {
+        Predicate<Member> isChecking = member -> member.server().isDown()
                 && member.instance()
-                        .filter(instance -> instance.phase() == Phase.RUNNING)
+                        .filter(instance -> instance.phase() == Phase.RUNNING
+                                && !instance.created().isAfter(reported))
                         .isPresent();
+        Set<Integer> others = situation.counted().stream()
+                .filter(member -> !member.lostItsData() && !isChecking.test(member))
+                .map(Member::id)
+                .collect(toSet());
+        return situation.counted().stream().anyMatch(isChecking)
+                && !Quorum.of(situation.members()).isFormedBy(others);
     }
 
     /** The status is not written for each new zxid, so a member may have more than it says. */

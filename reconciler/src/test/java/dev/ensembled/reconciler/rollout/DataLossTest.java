@@ -15,6 +15,8 @@ import dev.ensembled.reconciler.rollout.Decision.Act;
 import dev.ensembled.reconciler.rollout.Decision.Stalled;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Memory;
 import dev.ensembled.reconciler.spec.model.Requests;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -82,23 +84,30 @@ class DataLossTest {
 
     @Test
     void lossStaysReportedWhileAContainerChecksItsDiskAgain() {
-        Scene lost = Scene.of(3)
+        Scene scene = Scene.of(3)
                 .ledByNobody()
                 .member(1)
                 .refusing(Disk.BLANK)
                 .member(2)
                 .starting()
                 .scene();
-        assertThat(decide(lost).closedGate()).isNotEqualTo(Optional.of(Gate.DATA_LOST));
+        assertThat(decide(scene).closedGate()).isNotEqualTo(Optional.of(Gate.DATA_LOST));
 
-        lost.reported(StatusSketch.bootstrapped()
-                .closedGate("data-lost", "members 1 and 2 have blank disks", Scene.LONG_AGO)
+        assertThat(decide(reportedLost(scene, Scene.NOW))).isEqualTo(new Stalled(Gate.DATA_LOST, "two blank disks"));
+
+        // When its volume was restored, then its pod is newer than the report, or its server answers, or fails for
+        // another reason
+        assertThat(List.of(
+                        decide(reportedLost(scene, Scene.LONG_AGO)),
+                        decide(reportedLost(scene.member(2).looking().scene(), Scene.NOW)),
+                        decide(reportedLost(scene.member(2).crashed().scene(), Scene.NOW))))
+                .noneMatch(decision -> decision.closedGate().equals(Optional.of(Gate.DATA_LOST)));
+    }
+
+    private static Scene reportedLost(Scene scene, Instant since) {
+        return scene.reported(StatusSketch.bootstrapped()
+                .closedGate("data-lost", "two blank disks", since)
                 .build());
-        assertThat(decide(lost)).isEqualTo(new Stalled(Gate.DATA_LOST, "members 1 and 2 have blank disks"));
-
-        // When its volume was restored, then its server answers, or fails for another reason
-        assertThat(decide(lost.member(2).looking().scene()).closedGate()).isNotEqualTo(Optional.of(Gate.DATA_LOST));
-        assertThat(decide(lost.member(2).crashed().scene()).closedGate()).isNotEqualTo(Optional.of(Gate.DATA_LOST));
     }
 
     @Test
