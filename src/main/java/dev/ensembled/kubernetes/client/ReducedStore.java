@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.FieldsV1;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ManagedFieldsEntry;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.informers.cache.Cache;
 import io.fabric8.kubernetes.client.informers.cache.ItemStore;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
@@ -61,9 +62,14 @@ final class ReducedStore<T extends HasMetadata> implements ItemStore<T> {
         }
     }
 
-    /** A ConfigMap consists mostly of {@link SharedStrings}, and the resources of all ensembles are often read at once. */
+    /**
+     * A ConfigMap consists mostly of {@link SharedStrings}, the resources of all ensembles are often read at once, and each cycle reads all
+     * foreign budgets of its namespace.
+     */
     private static boolean isWorthPacking(HasMetadata object) {
-        return !(object instanceof ConfigMap || object instanceof GenericKubernetesResource);
+        return !(object instanceof ConfigMap
+                || object instanceof GenericKubernetesResource
+                || object instanceof PodDisruptionBudget);
     }
 
     @Override
