@@ -120,7 +120,9 @@ class DriftIT {
                 .networkPolicies()
                 .inNamespace(STAGE.namespace())
                 .withName("druid-network");
-        String peers = "networkPolicy: {clients: [{podSelector: {matchLabels: {app: druid}}}]}";
+        // This machine is a client too, since the test asks the servers whether they serve.
+        String peers = "networkPolicy: {clients: [{podSelector: {matchLabels: {app: druid}}}, {ipBlock: {cidr: "
+                + TestCluster.gitHost() + "/32}}]}";
         // When the spec limits who may connect
         STAGE.awaitSettled(ensemble, STAGE.push(file.with(peers)));
         // Then the policy is there, and comes back when a person deletes it

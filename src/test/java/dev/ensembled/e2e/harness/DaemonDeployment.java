@@ -108,6 +108,7 @@ public final class DaemonDeployment {
                   - target: {kind: NetworkPolicy}
                     patch: |-
                       - {op: add, path: /spec/egress/-, value: {ports: [{port: %d, protocol: TCP}]}}
+                      - {op: add, path: /spec/ingress/-, value: {from: [{ipBlock: {cidr: %s/32}}], ports: [{port: 8080, protocol: TCP}]}}
                   - target: {kind: ClusterRoleBinding, name: ensembled-auth-delegator}
                     patch: |-
                       - {op: replace, path: /metadata/name, value: ensembled-auth-delegator-%s}
@@ -126,6 +127,7 @@ public final class DaemonDeployment {
                                 .map(setting -> "      - " + setting + "\n")
                                 .collect(Collectors.joining()),
                         git.port(),
+                        TestCluster.gitHost(),
                         namespace);
     }
 
