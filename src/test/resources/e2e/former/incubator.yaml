@@ -1,11 +1,12 @@
 # As the chart of the former "incubator" repository creates ZooKeeper in the release "hbase".
+# The label app differs from that of clickhouse.yaml, whose budget would cover these pods too.
 apiVersion: v1
 kind: Service
-metadata: {name: hbase-zookeeper-headless, labels: {app: zookeeper, release: hbase}}
+metadata: {name: hbase-zookeeper-headless, labels: {app: hbase-zookeeper, release: hbase}}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
-  selector: {app: zookeeper, release: hbase}
+  selector: {app: hbase-zookeeper, release: hbase}
   ports:
     - {name: client, port: 2181, targetPort: client}
     - {name: election, port: 3888, targetPort: election}
@@ -13,28 +14,28 @@ spec:
 ---
 apiVersion: v1
 kind: Service
-metadata: {name: hbase-zookeeper, labels: {app: zookeeper, release: hbase}}
+metadata: {name: hbase-zookeeper, labels: {app: hbase-zookeeper, release: hbase}}
 spec:
-  selector: {app: zookeeper, release: hbase}
+  selector: {app: hbase-zookeeper, release: hbase}
   ports: [{name: client, port: 2181, targetPort: client}]
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
-metadata: {name: hbase-zookeeper, labels: {app: zookeeper, release: hbase, component: server}}
+metadata: {name: hbase-zookeeper, labels: {app: hbase-zookeeper, release: hbase, component: server}}
 spec:
-  selector: {matchLabels: {app: zookeeper, release: hbase, component: server}}
+  selector: {matchLabels: {app: hbase-zookeeper, release: hbase, component: server}}
   maxUnavailable: 1
 ---
 apiVersion: apps/v1
 kind: StatefulSet
-metadata: {name: hbase-zookeeper, labels: {app: zookeeper, release: hbase, component: server}}
+metadata: {name: hbase-zookeeper, labels: {app: hbase-zookeeper, release: hbase, component: server}}
 spec:
   serviceName: hbase-zookeeper-headless
   replicas: 3
   updateStrategy: {type: RollingUpdate}
-  selector: {matchLabels: {app: zookeeper, release: hbase, component: server}}
+  selector: {matchLabels: {app: hbase-zookeeper, release: hbase, component: server}}
   template:
-    metadata: {labels: {app: zookeeper, release: hbase, component: server}}
+    metadata: {labels: {app: hbase-zookeeper, release: hbase, component: server}}
     spec:
       terminationGracePeriodSeconds: 1800
       securityContext: {fsGroup: 1000, runAsUser: 1000, runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
