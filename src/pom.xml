@@ -273,7 +273,7 @@
           <execution>
             <!-- ServerClassPath looks for this directory. -->
             <id>local-server-libraries</id>
-            <phase>generate-resources</phase>
+            <phase>process-test-resources</phase>
             <goals><goal>copy-dependencies</goal></goals>
             <configuration>
               <includeScope>provided</includeScope>
