@@ -929,8 +929,8 @@ spec:
                         default: "None"
                         description: "Whether clients identify themselves by a certificate:\
                           \ not at all (None), if they have one (Want), or always\
-                          \ (Need). ca.crt in the Secret has the authorities whose\
-                          \ certificates are accepted."
+                          \ (Need). ca.crt in the Secret has the CAs whose certificates\
+                          \ are accepted."
                         enum:
                         - "Need"
                         - "None"
@@ -2404,8 +2404,8 @@ spec:
                         default: "None"
                         description: "Whether clients identify themselves by a certificate:\
                           \ not at all (None), if they have one (Want), or always\
-                          \ (Need). ca.crt in the Secret has the authorities whose\
-                          \ certificates are accepted."
+                          \ (Need). ca.crt in the Secret has the CAs whose certificates\
+                          \ are accepted."
                         enum:
                         - "Need"
                         - "None"

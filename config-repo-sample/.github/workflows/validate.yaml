@@ -13,5 +13,5 @@ jobs:
           mkdir ../ensembled
           curl -fsSL https://github.com/your-organization/ensembled/releases/download/v0.1.0/ensembled-0.1.0-linux-x64.tar.gz |
             tar -xz -C ../ensembled --strip-components 1
-      # Set here what the daemon's own settings allow beyond the defaults, such as ENSEMBLED_NAMESPACES.
+      # Repeat the daemon's policy here, such as ENSEMBLED_NAMESPACES, with ENSEMBLED_DEFAULT_NAMESPACE for files that name none.
       - run: ../ensembled/bin/ensembled validate ensembles

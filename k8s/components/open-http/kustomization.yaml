@@ -1,4 +1,4 @@
-# Opens the daemon's page, health and fetch hint at port 8080 to all pods of the namespaces that you label, such
+# Opens the daemon's web UI, health and fetch hint at port 8080 to all pods of the namespaces that you label, such
 # as the namespace of your monitoring or ingress controller:
 #
 #   kubectl label namespace monitoring ensembled.dev/http=allowed

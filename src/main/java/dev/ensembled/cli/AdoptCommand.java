@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
             " 2:invalid arguments"
         },
         footerHeading = "%nExamples:%n",
-        footer = "  @|bold ensembled adopt streaming/zk >ensembles/zk.yaml|@")
+        footer = "  @|bold ensembled adopt zookeeper/zk >ensembles/zk.yaml|@")
 public final class AdoptCommand implements Callable<Integer> {
     private static final int OBSTACLES = 1;
 

@@ -32,10 +32,10 @@ import picocli.CommandLine.Option;
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  @|bold ensembled approve kafka -n streaming|@",
-            "  @|bold ensembled approve kafka --leader|@",
-            "  @|bold ensembled approve kafka --members 2,3|@",
-            "  @|bold ensembled approve kafka --removal 4fc6ba8abd|@"
+            "  @|bold ensembled approve kafka-zk -n zookeeper|@",
+            "  @|bold ensembled approve kafka-zk --leader|@",
+            "  @|bold ensembled approve kafka-zk --members 2,3|@",
+            "  @|bold ensembled approve kafka-zk --removal 4fc6ba8abd|@"
         })
 public final class ApproveCommand extends NamedCommand {
     private static final int SHORTEST_COMMIT = 7;

@@ -31,7 +31,8 @@ import picocli.CommandLine.Mixin;
             " 3:action is required before it begins: the ensemble has no leader"
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  @|bold ensembled backup kafka -n streaming|@", "  @|bold ensembled backup kafka --no-wait|@"})
+        footer = {"  @|bold ensembled backup kafka-zk -n zookeeper|@", "  @|bold ensembled backup kafka-zk --no-wait|@"
+        })
 public final class BackupCommand extends NamedCommand {
     private static final int NEEDS_A_PERSON = 3;
 

@@ -16,8 +16,8 @@ import picocli.CommandLine.Mixin;
         description = "The newest backup is the last one. The list is that of the status: the daemon need not run.",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  @|bold ensembled backups kafka -n streaming|@",
-            "  @|bold ensembled backups kafka -o json | jq -r '.backups[-1].time'|@"
+            "  @|bold ensembled backups kafka-zk -n zookeeper|@",
+            "  @|bold ensembled backups kafka-zk -o json | jq -r '.backups[-1].time'|@"
         })
 public final class BackupsCommand extends NamedCommand {
     @Mixin

@@ -15,12 +15,12 @@ import picocli.CommandLine.Option;
 /** Lists ensembles: what each of them does, and what holds it. */
 @Command(
         name = "get",
-        header = "List ensembles, and what each of them does.",
-        description = "STATE is what an ensemble does, or the gate that holds it; \"status NAME\" says what opens it.",
+        header = "List ensembles and their state.",
+        description = "STATE is the current activity, or the gate that blocks it; \"status NAME\" says how to proceed.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  @|bold ensembled get -A|@",
-            "  @|bold ensembled get kafka solr -n streaming -o wide|@",
+            "  @|bold ensembled get kafka-zk solr-zk -n zookeeper -o wide|@",
             "  @|bold ensembled get -o json | jq -r '.items[].metadata.name'|@"
         })
 public final class GetCommand extends TargetCommand {

@@ -23,8 +23,8 @@ import picocli.CommandLine.Option;
         description = "The history is kept with the ensemble, for at most 50 commits; the daemon need not run.",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  @|bold ensembled history kafka -n streaming|@",
-            "  @|bold ensembled history kafka --commits 1 -o json|@"
+            "  @|bold ensembled history kafka-zk -n zookeeper|@",
+            "  @|bold ensembled history kafka-zk --commits 1 -o json|@"
         })
 public final class HistoryCommand extends NamedCommand {
     @Option(

@@ -48,7 +48,7 @@ public final class LocalCommand implements Callable<Integer> {
             names = "--port",
             paramLabel = "PORT",
             defaultValue = "8080",
-            description = "Port of the status page and the health endpoints; if it is in use, the next free port"
+            description = "Port of the web UI and the health endpoints; if it is in use, the next free port"
                     + " (default: ${DEFAULT-VALUE}).")
     private int port;
 

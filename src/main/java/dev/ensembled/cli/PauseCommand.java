@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
             "Sets the annotation ensembled.dev/paused to your name, the time and the reason."
         },
         footerHeading = "%nExample:%n",
-        footer = "  @|bold ensembled pause kafka -n streaming --reason \"load test until 15:00\"|@")
+        footer = "  @|bold ensembled pause kafka-zk -n zookeeper --reason \"load test until 15:00\"|@")
 public final class PauseCommand extends NamedCommand {
     @Option(
             names = "--reason",

@@ -44,7 +44,7 @@ import picocli.CommandLine.Spec;
         footerHeading = "%nExamples:%n",
         footer = {
             "  @|bold ensembled plan|@",
-            "  @|bold ensembled plan streaming/kafka.yaml|@",
+            "  @|bold ensembled plan ensembles/kafka-zk.yaml|@",
             "  @|bold ensembled plan -o json | jq -r .result|@"
         })
 public final class PlanCommand implements Callable<Integer> {

@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
             "Sets the annotation ensembled.dev/reconcile-now."
         },
         footerHeading = "%nExample:%n",
-        footer = "  @|bold ensembled reconcile kafka -n streaming|@")
+        footer = "  @|bold ensembled reconcile kafka-zk -n zookeeper|@")
 public final class ReconcileCommand extends NamedCommand {
     @Override
     int run(Ensembles ensembles, EnsembleResource ensemble) {

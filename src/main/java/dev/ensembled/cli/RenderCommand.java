@@ -34,9 +34,9 @@ import picocli.CommandLine.Spec;
         description = {
             "Prints what the daemon would apply, as YAML documents, without a network or a cluster.",
             "",
-            "The objects are those of an ensemble that has been carried out in full. In a cluster, they differ:",
-            "  - while members join or leave, the StatefulSet has the present number of replicas;",
-            "  - while volumes grow, its claim templates have the present sizes;",
+            "The objects are those of an ensemble whose rollout is complete. In a cluster, they differ:",
+            "  - while members join or leave, the StatefulSet has the current number of replicas;",
+            "  - while volumes grow, its volumeClaimTemplates have the current sizes;",
             "  - the pod template has an annotation with the identity of the super user's credentials;",
             "  - the Secret NAME-super has a random password. Here, it has no data."
         },
@@ -48,7 +48,7 @@ import picocli.CommandLine.Spec;
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  @|bold ensembled render ensembles/kafka.yaml|@",
+            "  @|bold ensembled render ensembles/kafka-zk.yaml|@",
             "  @|bold diff <(git show main:kafka.yaml | ensembled render /dev/stdin) <(ensembled render kafka.yaml)|@"
         })
 public final class RenderCommand implements Callable<Integer> {

@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  @|bold ensembled report kafka -n streaming|@",
+            "  @|bold ensembled report kafka-zk -n zookeeper|@",
             "  @|bold ensembled report -A --file /tmp/report.zip|@"
         })
 public final class ReportCommand extends TargetCommand {

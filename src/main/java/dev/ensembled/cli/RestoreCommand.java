@@ -34,31 +34,31 @@ import picocli.CommandLine.TypeConversionException;
 /** Brings back the data of a backup: all of it for an ensemble that lost its own or is rolled back, or a part of it into a running one. */
 @Command(
         name = "restore",
-        header = "Bring back the data of a backup, or a part of it.",
+        header = "Restore a backup, or a subtree of it.",
         description = {
             "With --path, compares a znode and all below it with the backup, and changes nothing without --yes. Znodes that the"
                     + " backup does not have are never deleted.",
-            "Without --path, an ensemble that has lost its data (gate data-lost) begins again with that of the backup; what was"
+            "Without --path, an ensemble that has lost its data (gate data-lost) is restored from the backup; what was"
                     + " written after the backup began is lost. With --from-member, it gets the data of a member that still has its own.",
-            "With --roll-back, a healthy ensemble returns to the backup, after a backup of its present data. Prints the plan, and"
+            "With --roll-back, a healthy ensemble returns to the backup, after a backup of its current data. Prints the plan, and"
                     + " changes nothing without --yes.",
             "Sets the annotation ensembled.dev/restore; with --path, ensembled.dev/restore-path."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            " 0:the data is back; with --no-wait: it was requested; with --path: compared, or brought back; or the plan was printed; or it is cancelled",
+            " 0:the data is back; with --no-wait: it was requested; with --path: compared, or restored; or the plan was printed; or it is cancelled",
             " 1:the ensemble has its data, there is no such backup, the restore did not finish or cannot be cancelled, or znodes were refused",
             " 2:invalid arguments",
             " 3:action is required before the restore continues"
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  @|bold ensembled restore kafka -n streaming --backup latest --path /kafka/config|@",
-            "  @|bold ensembled restore kafka --backup 2026-12-24T03:00:00Z --path /kafka/config --yes|@",
-            "  @|bold ensembled restore kafka --backup latest|@     after a loss of data",
-            "  @|bold ensembled restore kafka --from-member 3|@     if member 3 has newer data",
-            "  @|bold ensembled restore kafka --backup latest --roll-back streaming/kafka|@",
-            "  @|bold ensembled restore kafka --cancel|@"
+            "  @|bold ensembled restore kafka-zk -n zookeeper --backup latest --path /kafka/config|@",
+            "  @|bold ensembled restore kafka-zk --backup 2026-12-24T03:00:00Z --path /kafka/config --yes|@",
+            "  @|bold ensembled restore kafka-zk --backup latest|@     after a loss of data",
+            "  @|bold ensembled restore kafka-zk --from-member 3|@     if member 3 has newer data",
+            "  @|bold ensembled restore kafka-zk --backup latest --roll-back zookeeper/kafka-zk|@",
+            "  @|bold ensembled restore kafka-zk --cancel|@"
         })
 public final class RestoreCommand extends NamedCommand {
     private static final int SECRET_BYTES = 16;

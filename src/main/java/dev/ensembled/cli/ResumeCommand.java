@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {" 0:no request pauses the rollout", " 1:the spec pauses the rollout, or it cannot be changed"},
         footerHeading = "%nExample:%n",
-        footer = "  @|bold ensembled resume kafka -n streaming|@")
+        footer = "  @|bold ensembled resume kafka-zk -n zookeeper|@")
 public final class ResumeCommand extends NamedCommand {
     @Override
     int run(Ensembles ensembles, EnsembleResource ensemble) {

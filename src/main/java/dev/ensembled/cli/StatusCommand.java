@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 /** What one ensemble does, what holds it, since when, and what opens the gate. */
 @Command(
         name = "status",
-        header = "Explain what an ensemble does, and what holds it.",
+        header = "Show an ensemble's state, and why it is waiting.",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             " 0:the status was printed; with --wait: the ensemble is settled or stopped",
@@ -28,9 +28,9 @@ import picocli.CommandLine.Option;
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  @|bold ensembled status kafka -n streaming|@",
-            "  @|bold ensembled status kafka --wait --timeout 30m|@     in a pipeline, after a push was accepted",
-            "  @|bold ensembled status kafka -o json|@"
+            "  @|bold ensembled status kafka-zk -n zookeeper|@",
+            "  @|bold ensembled status kafka-zk --wait --timeout 30m|@     in a pipeline, after a push was accepted",
+            "  @|bold ensembled status kafka-zk -o json|@"
         })
 public final class StatusCommand extends NamedCommand {
     private static final int NEEDS_A_PERSON = 3;

@@ -90,7 +90,7 @@ public enum Gate {
     MEMBER_OUT_OF_MEMORY(
             PEOPLE,
             "",
-            "if the heap is full (OutOfMemory): raise spec.jvm.heap and push; members that ended get it "
+            "if the heap is full (OutOfMemory): raise spec.jvm.heap and push; members that crashed get it "
                     + "first, without waiting for the others."),
     MEMBER_MAX_BUFFER(
             PEOPLE, "", "push a revert, or the larger -Djute.maxbuffer that the reason names, in spec.jvm.options."),
@@ -112,7 +112,7 @@ public enum Gate {
     MEMBER_DATA(
             PEOPLE,
             "",
-            "repair that. While an ensemble is bootstrapped, a disk that is another server's or unreadable is "
+            "follow the advice in the reason. During the bootstrap, a disk that is another server's or unreadable is "
                     + "never overwritten: delete its PVC, then the pod."),
     RESTORE(
             PEOPLE,
@@ -127,7 +127,7 @@ public enum Gate {
     RECONFIGURATION(
             PEOPLE,
             "",
-            "the reason says it. A leader that commits nothing (ZOOKEEPER-4708) is replaced by ensembled if "
+            "follow the advice in the reason. A leader that commits nothing (ZOOKEEPER-4708) is replaced by ensembled if "
                     + "the other running members can elect one of theirs; otherwise the reason of the stall names the "
                     + "pod to delete."),
     CHROOT(PEOPLE, "", "repair what the reason names, or remove the path from spec.chroots."),

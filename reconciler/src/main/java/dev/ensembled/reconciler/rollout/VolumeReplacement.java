@@ -75,10 +75,10 @@ final class VolumeReplacement {
                 .findFirst()
                 .map(volume -> new Decision.Stalled(
                         Gate.VOLUME_REPLACEMENT,
-                        "the claim " + volume.claim()
-                                + " was deleted, and goes with its pod. Set the reclaim policy of its volume to"
+                        "PVC " + volume.claim()
+                                + " was deleted, and will be gone once its pod ends. Set the reclaim policy of its volume to"
                                 + " Retain, so that the data stays; then set spec.storage.replacement to Rolling, which gives member "
-                                + volume.member() + " another volume"));
+                                + volume.member() + " a new volume"));
     }
 
     private static Decision replace(Member member, Instance instance, List<Volume> due) {

@@ -103,7 +103,7 @@ class VolumeReplacementTest {
                 .isTrue();
         assertThat(decide(Scene.of(3).volume(volume(3, "", 1, Origin.DELETED))))
                 .isInstanceOfSatisfying(Decision.Stalled.class, stalled -> assertThat(stalled.reason())
-                        .contains("the claim data-kafka-2 was deleted", "Retain"));
+                        .contains("PVC data-kafka-2 was deleted", "Retain"));
     }
 
     @Test

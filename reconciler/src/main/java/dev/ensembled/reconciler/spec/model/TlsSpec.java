@@ -48,7 +48,7 @@ public record TlsSpec(
                     Integer port,
             @JsonPropertyDescription(
                             "Whether clients identify themselves by a certificate: not at all (None), if they have"
-                                    + " one (Want), or always (Need). ca.crt in the Secret has the authorities whose certificates are"
+                                    + " one (Want), or always (Need). ca.crt in the Secret has the CAs whose certificates are"
                                     + " accepted.")
                     @Default("\"None\"")
                     Authentication authentication,
