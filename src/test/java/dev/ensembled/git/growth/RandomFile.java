@@ -3,6 +3,7 @@ package dev.ensembled.git.growth;
 import dev.ensembled.git.ConfigRepo;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -12,7 +13,7 @@ import java.util.stream.Collectors;
  * A file of a commit, and what docs/git.md says about it.
  *
  * @param kind how it is stored, and whether it is ours
- * @param content its bytes, one for each character; of a link its target
+ * @param content its bytes, one for each character; of a link its target, in which a leading slash stands for the root of the repository
  * @param valid the ensembles that its documents define
  * @param refused the ensembles that its invalid documents name
  * @param mentioned the ensemble that it mentions without defining it
@@ -73,7 +74,10 @@ record RandomFile(
 
     void writeTo(ConfigRepo repo, String path) {
         switch (kind) {
-            case LINK -> repo.link(path, content);
+            case LINK ->
+                repo.link(
+                        path,
+                        content.replaceFirst("^/", "../".repeat(Path.of(path).getNameCount() - 1)));
             case SUBMODULE -> repo.submodule(path);
             default -> repo.write(path, content.getBytes(StandardCharsets.ISO_8859_1));
         }
