@@ -78,9 +78,8 @@ class LocalCausesTest {
         Result stalled = drive(Result::stalled);
         if (restarted) {
             cutPower();
-            stalled = drive(result -> result.stalled()
-                    && result.observed().members().stream()
-                            .anyMatch(member -> member.instance().orElseThrow().knownNotRunning()));
+            stalled = drive(result ->
+                    result.stalled() && haveLoadedOrCrashed(result.observed().members()));
         }
 
         // Then no data counts as lost
@@ -198,6 +197,13 @@ class LocalCausesTest {
     private Observed settle(Desired desired) throws InterruptedException {
         ensemble.accept(desired.spec());
         return drive(LocalCausesTest::isDone).observed();
+    }
+
+    /** A server crashes on the transaction while it loads its data, unless it has written a snapshot after it. */
+    private static boolean haveLoadedOrCrashed(List<Member> members) {
+        return members.stream().allMatch(Member::answers)
+                || members.stream()
+                        .anyMatch(member -> member.instance().orElseThrow().knownNotRunning());
     }
 
     private static boolean isDone(Result result) {
