@@ -35,7 +35,7 @@ public record CertificateInUse(String use, String source, Instant begins, Instan
         return "the certificate in " + source
                 + (hasExpired(now)
                         ? " expired at " + expires + ", so that new connections fail. Renew it: the servers read it"
-                                + " again without a restart"
+                                + " again within about three minutes, without a restart"
                         : " expires at " + expires + ": renew it")
                 + (refusal.isEmpty() ? "" : ". The content that it has now is not used: " + refusal);
     }
