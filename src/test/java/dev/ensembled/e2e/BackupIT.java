@@ -50,7 +50,6 @@ class BackupIT {
     @Order(1)
     void backupsAreMadeWhileClientsWriteAndServersRoll() throws Exception {
         file = STAGE.file("solr", 3)
-                .observers(1)
                 .with("version: 3.8.6")
                 .with("backup: {cron: '0 3 * * *'}")
                 .with("config: {" + CONFIG + "}");
@@ -62,7 +61,7 @@ class BackupIT {
 
         // When clients write, a member is added and a setting rolls out, and backups are asked for one after the other
         try (PairingClient client = PairingClient.at(ensemble.clientAddress() + ":2181")) {
-            String commit = STAGE.push(file.voters(5).with("config: {" + CONFIG + ", maxClientCnxns: 70}"));
+            String commit = STAGE.push(file.observers(1).with("config: {" + CONFIG + ", maxClientCnxns: 70}"));
             while (!ensemble.condition("Ready").equals("True") || made < 3) {
                 saved = client.acknowledged();
                 ask(made);

@@ -55,6 +55,7 @@ class ClusterRulesIT extends StoreFixture {
     }
 
     @ParameterizedTest
+    @Tag("long")
     @CsvSource({"gp2, 256Mi", "standard, 300Gi"})
     void volumeThatWasNeverMadeMayBeAnotherOne(String storageClass, String size) {
         // Given a server whose volume cannot be made: the class does not exist, or the pod fits no node
@@ -134,6 +135,7 @@ class ClusterRulesIT extends StoreFixture {
     }
 
     @Test
+    @Tag("long")
     void onlyServerIsRestartedAlthoughItIsNotReady() {
         // Given a server that serves, and whose pod waits for a condition that nobody sets
         store.accept(

@@ -125,6 +125,7 @@ class KubernetesDataIT extends KubernetesFixture {
 
     /** Less than what is collected before something is sent. */
     @Test
+    @Tag("long")
     void aBackupOfAFewBytesIsPutBack() throws Exception {
         Desired single = desired("empty", "{version: 3.9.5, voters: 1, jvm: {heap: 64Mi}, storage: {size: 1Gi}}");
         apply(single);

@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.jboss.logging.Logger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Restarts and replacements of servers, and what prevents them. */
@@ -149,6 +150,7 @@ class KubernetesDisruptionsIT extends FormedEnsembleFixture {
     }
 
     @Test
+    @Tag("long")
     void aPodWhoseImageWasEditedInPlaceIsOutdated() {
         Instance before = instance(2);
         cluster.client
