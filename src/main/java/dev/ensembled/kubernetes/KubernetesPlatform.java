@@ -151,7 +151,7 @@ public final class KubernetesPlatform implements Platform, DryRun {
                 || !live.claims().isEmpty()
                 || hasRestoredVolumes(desired, status);
         int wanted = ReplicaCount.wanted(desired, seen, status, remains, volumes);
-        int tolerated = ToleratedDisruptions.of(desired, seen, status);
+        int tolerated = ToleratedDisruptions.of(desired, seen, status, clock.instant());
         Differences states = states(desired, live, wanted, tolerated, status.wasBootstrapped());
         Optional<Revision> target = target(states.objects(), live);
         List<Member> unified = target.map(now -> revisions.unified(names.id().namespace(), seen, now))

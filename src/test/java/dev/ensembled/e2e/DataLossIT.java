@@ -181,10 +181,10 @@ class DataLossIT {
             await(victim + " was removed")
                     .atMost(Duration.ofMinutes(2))
                     .until(() -> memberships.timeline().members().contains(2));
-            // When the node of another one is drained, which tries every five seconds whether the eviction is allowed
+            // When the node of another one is drained, and the eviction is tried so often that no moment is missed
             await("the eviction")
                     .atMost(Duration.ofMinutes(2))
-                    .pollInterval(Duration.ofSeconds(5))
+                    .pollInterval(Duration.ofMillis(100))
                     .until(() -> isEvicted(next));
             // Then the first one votes again: without the second one, the others are a quorum
             await("three voters")

@@ -112,7 +112,7 @@ public record Situation(
 
     /** How many members may be unavailable at once by the committed membership. */
     int tolerated() {
-        return ToleratedDisruptions.of(desired, observed.members(), observed.status());
+        return ToleratedDisruptions.of(desired, observed.members(), observed.status(), now);
     }
 
     /** Returns the step that applies these objects; empty if there are none. */

@@ -4,7 +4,9 @@ import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import java.time.Instant;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** How many members may be unavailable at once, as the PodDisruptionBudget of the ensemble may say. */
 public final class ToleratedDisruptions {
@@ -17,34 +19,36 @@ public final class ToleratedDisruptions {
      * the membership, the last report counts, which has no groups: then it is one if the spec has groups. There is no limit before a
      * server has voted.
      */
-    public static int of(Desired desired, List<Member> members, EnsembleStatus status) {
+    public static int of(Desired desired, List<Member> members, EnsembleStatus status, Instant now) {
         boolean isReported =
                 Membership.newest(members.stream().map(Member::server)).isPresent();
         boolean mayHaveGroups = !desired.membership().groups().isEmpty();
         return Bootstrap.committed(members, status)
                 .map(membership -> isReported || !mayHaveGroups
                         ? Math.max(
-                                isAboutToJoin(desired, members, membership, status) ? 0 : 1,
+                                isAboutToJoin(desired, members, membership, status, now) ? 0 : 1,
                                 Quorum.of(membership).margin(membership.voters()))
                         : 1)
                 .orElse(Integer.MAX_VALUE);
     }
 
     /**
-     * Whether all servers are ready, and one of them is going to be a voter, as after it lost its data. While a server is not ready,
-     * Kubernetes counts it as the one disruption that is tolerated, and a budget of 0 would refuse to restart it. The same applies while
-     * the sanity test fails, which a restart may repair.
+     * Whether a server is going to be a voter, as after it lost its data, and all others are ready. The budget must be 0 before that server becomes
+     * ready, since a drain could otherwise evict a voter before the daemon notices. It is not 0 while a restart may be the repair, because Kubernetes
+     * would refuse that eviction: while another server is not ready, after the progress deadline of this one, and while the sanity test fails.
      */
     private static boolean isAboutToJoin(
-            Desired desired, List<Member> members, Membership committed, EnsembleStatus status) {
+            Desired desired, List<Member> members, Membership committed, EnsembleStatus status, Instant now) {
+        Predicate<Member> joins =
+                member -> desired.membership().voters().contains(member.id()) && !committed.has(member.id());
+        Instant overdue = now.minus(desired.spec().rollout().progressDeadline());
+        Predicate<Member> isOnTime =
+                member -> member.instance().orElseThrow().since().isAfter(overdue);
+        List<Member> existing =
+                members.stream().filter(member -> member.instance().isPresent()).toList();
         return committed.voters().size() > 1
                 && status.memory().failedSanityTest() == null
-                && members.stream()
-                        .filter(member -> member.instance().isPresent())
-                        .allMatch(Member::isHealthy)
-                && members.stream()
-                        .filter(Member::isHealthy)
-                        .map(Member::id)
-                        .anyMatch(id -> desired.membership().voters().contains(id) && !committed.has(id));
+                && existing.stream().anyMatch(joins)
+                && existing.stream().allMatch(joins.and(isOnTime).or(Member::isHealthy));
     }
 }

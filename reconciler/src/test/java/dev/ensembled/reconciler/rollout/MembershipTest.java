@@ -109,6 +109,18 @@ class MembershipTest {
         assertThat(tolerated(Scene.of(2))).isEqualTo(1);
     }
 
+    @Test
+    void budgetIsClosedBeforeAJoiningVoterIsReadyAndOpensAtItsDeadline() {
+        Scene syncing =
+                Scene.of(3).committed(members(Set.of(1, 2))).member(3).looking().scene();
+
+        assertThat(tolerated(syncing.member(3).readySince(Scene.NOW).scene())).isZero();
+        assertThat(tolerated(syncing.member(3)
+                        .readySince(Scene.NOW.minus(Scene.PROGRESS_DEADLINE))
+                        .scene()))
+                .isEqualTo(1);
+    }
+
     private static int tolerated(Scene scene) {
         return Situation.of(scene.desired(), scene.observed(), Scene.NOW).tolerated();
     }
