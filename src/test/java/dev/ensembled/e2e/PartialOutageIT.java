@@ -119,21 +119,22 @@ class PartialOutageIT {
     @Tag("long")
     @EnabledIfEnvironmentVariable(named = "ENSEMBLED_TEST_CLUSTER", matches = ".+", disabledReason = OUR_CLUSTER)
     void budgetWithAnOutdatedStatusIsNotTrusted() {
-        // Given a change that waits only for the end of a pause
+        // Given a rolling restart that waits only for the approval of the leader's restart
         EnsembleFile changed = file.maxClientConnections(54);
-        String paused = STAGE.push(changed.with("rollout: {settle: 2s, progressDeadline: 30s, paused: true}"));
-        assertThat(STAGE.awaitGate(ensemble, paused, "paused")).contains("3 members");
         Instant start = Instant.now();
+        STAGE.awaitGate(
+                ensemble,
+                STAGE.push(changed.with("rollout: {settle: 2s, progressDeadline: 30s, approval: Leader}")),
+                "approval");
         new ClusterFaults().whileFrozen("controller-manager", () -> {
-            // When the pause ends and the budget allows nothing, while the disruption controller does not update
-            // budgets
+            // When no approval is needed and the budget allows nothing, while the disruption controller is frozen
             String commit = STAGE.push(changed.with("budget: {maxUnavailable: 0}"));
             // Then the budget is named, although its status still allows a disruption, and no server is restarted
             assertThat(STAGE.awaitGate(ensemble, commit, "budget"))
                     .contains("the status of budget hadoop-budget is behind its spec");
             assertThat(disruptionsAllowed()).isEqualTo(1);
             STAGE.nothingRestartsFor(Duration.ofSeconds(6), ensemble);
-            assertThat(ensemble.pods().since(start).takedowns()).isEmpty();
+            assertThat(ensemble.pods().since(start).takedowns()).hasSize(2);
         });
         // When the budget's status is updated again, then still no server is restarted, since it allows nothing
         await("counted").atMost(TIMEOUT).untilAsserted(() -> assertThat(ensemble.status("rollout", "reason"))
