@@ -144,7 +144,8 @@ class CrowdQuarkusTest {
         }
 
         assertThat(body).contains("\"violation-20\"").doesNotContain("\"violation-21\"");
-        assertThat(body).containsPattern("\"more-violations\": \"\\d+ more; " + BAD_FILES + " files have violations");
+        assertThat(body)
+                .containsPattern("\"more-violations\": \"\\d+ more; " + BAD_FILES + " files have validation errors");
         assertThat(body.substring(body.indexOf("git source")).length()).isLessThan(60_000 + 500 * CROWD.size());
     }
 
