@@ -50,14 +50,11 @@ final class DataLoss {
 
     /** A damaged file can look like a cause that has a remedy. No restore is offered then, but a person may still ask for one. */
     private static Optional<Decision> askedInSpiteOfARemedy(Situation situation) {
-        Set<Integer> others = situation.counted().stream()
-                .filter(member -> !member.lostItsData() && !UnavailableMember.needsRepair(situation, member))
-                .map(Member::id)
-                .collect(toSet());
+        Predicate<Member> needsRepair = member -> UnavailableMember.needsRepair(situation, member);
         boolean isLost = situation.isBootstrapped()
                 && situation.serving().isEmpty()
-                && situation.counted().stream().anyMatch(member -> UnavailableMember.needsRepair(situation, member))
-                && !Quorum.of(situation.members()).isFormedBy(others);
+                && situation.counted().stream().anyMatch(needsRepair)
+                && !quorumHasItsDataWithout(situation, needsRepair);
         return isLost ? Restoration.asked(situation) : Optional.empty();
     }
 
@@ -144,9 +141,13 @@ final class DataLoss {
 
     /** Whether the members that can start with their data are a quorum, so that all others can join again by themselves. */
     static boolean quorumHasItsData(Situation situation) {
+        return quorumHasItsDataWithout(situation, DataLoss::hasLogOfZeros);
+    }
+
+    private static boolean quorumHasItsDataWithout(Situation situation, Predicate<Member> doubtful) {
         return Quorum.of(situation.members())
                 .isFormedBy(situation.counted().stream()
-                        .filter(member -> !member.lostItsData() && !hasLogOfZeros(member))
+                        .filter(member -> !member.lostItsData() && !doubtful.test(member))
                         .map(Member::id)
                         .collect(toSet()));
     }
@@ -220,12 +221,7 @@ final class DataLoss {
                         .filter(instance -> instance.phase() == Phase.RUNNING
                                 && !instance.created().isAfter(reported))
                         .isPresent();
-        Set<Integer> others = situation.counted().stream()
-                .filter(member -> !member.lostItsData() && !isChecking.test(member))
-                .map(Member::id)
-                .collect(toSet());
-        return situation.counted().stream().anyMatch(isChecking)
-                && !Quorum.of(situation.members()).isFormedBy(others);
+        return situation.counted().stream().anyMatch(isChecking) && !quorumHasItsDataWithout(situation, isChecking);
     }
 
     /** The status is not written for each new zxid, so a member may have more than it says. */
