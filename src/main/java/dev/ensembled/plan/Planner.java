@@ -139,7 +139,7 @@ public final class Planner implements AutoCloseable {
                 .map(BackupSpec::destination)
                 .filter(name -> !destinations.contains(name))
                 .map(name -> "the backups of " + plan.id()
-                        + " will fail, and hold its ZooKeeper upgrades, until the daemon has a" + " destination \""
+                        + " will fail, and hold its ZooKeeper upgrades, until the daemon has a destination \""
                         + name + "\": docs/backups.md#destinations");
     }
 

@@ -403,7 +403,6 @@ class BackupRunsTest {
         }
     }
 
-    /** As after somebody has deleted the resource: the new one does not remember the restore, and begins to start servers. */
     @Test
     void leftoversOfACancelledRestoreAreRemovedAlsoIfTheFirstAttemptsFail() {
         data.hasLeftovers = true;
@@ -418,6 +417,7 @@ class BackupRunsTest {
         });
     }
 
+    /** As after somebody has deleted the resource: the new one does not remember the restore, and begins to start servers. */
     @Test
     void restoreThatIsForgottenEnds() throws Exception {
         backUp("own");
