@@ -579,12 +579,17 @@ data:
     admin.enableServer=false
     autopurge.purgeInterval=1
     autopurge.snapRetainCount=3
+    cnxTimeout=2000
     connectToLearnerMasterLimit=3
     dataDir=/data
     dataLogDir=/datalog
     db.autocreate=false
     electionPortBindRetry=0
+    fastleader.maxNotificationInterval=1000
     initLimit=10
+    leader.maxTimeToWaitForEpoch=500
+    leaderConnectDelayDuringRetryMs=400
+    learner.closeSocketAsync=true
     quorumListenOnAllIPs=true
     reconfigEnabled=true
     standaloneEnabled=false
@@ -596,7 +601,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: bb7d6752f1
+    ensembled.dev/applied: 0b623e376f
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -604,7 +609,7 @@ metadata:
     app.kubernetes.io/instance: dev
     app.kubernetes.io/managed-by: ensembled
     app.kubernetes.io/name: zookeeper
-  name: dev-config-3658dbd77c
+  name: dev-config-8298995a97
   namespace: zookeeper
 ---
 apiVersion: v1
@@ -699,7 +704,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: e612e78ecd
+    ensembled.dev/applied: 29c6c68c15
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -726,7 +731,7 @@ spec:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "conf,logs,tmp"
-        ensembled.dev/aspect-config: 3658dbd77c
+        ensembled.dev/aspect-config: 8298995a97
         ensembled.dev/aspect-credentials: b0efbbc430
         ensembled.dev/aspect-image: "4e34561843"
         ensembled.dev/aspect-jvm: a6eca8cdf4
@@ -852,7 +857,7 @@ spec:
       - emptyDir: {}
         name: tmp
       - configMap:
-          name: dev-config-3658dbd77c
+          name: dev-config-8298995a97
         name: ensembled-config
       - downwardAPI:
           items:
@@ -1464,12 +1469,17 @@ data:
     admin.enableServer=false
     autopurge.purgeInterval=1
     autopurge.snapRetainCount=3
+    cnxTimeout=2000
     connectToLearnerMasterLimit=3
     dataDir=/data
     dataLogDir=/datalog
     db.autocreate=false
     electionPortBindRetry=0
+    fastleader.maxNotificationInterval=1000
     initLimit=10
+    leader.maxTimeToWaitForEpoch=500
+    leaderConnectDelayDuringRetryMs=400
+    learner.closeSocketAsync=true
     maxClientCnxns=60
     quorumListenOnAllIPs=true
     reconfigEnabled=true
@@ -1482,7 +1492,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 418f4475f4
+    ensembled.dev/applied: 203ac29065
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -1490,7 +1500,7 @@ metadata:
     app.kubernetes.io/instance: production
     app.kubernetes.io/managed-by: ensembled
     app.kubernetes.io/name: zookeeper
-  name: production-config-1b7882d85f
+  name: production-config-c1577ae773
   namespace: zookeeper
 ---
 apiVersion: v1
@@ -1585,7 +1595,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: c5ec497d8f
+    ensembled.dev/applied: ee721f27a9
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -1612,7 +1622,7 @@ spec:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "conf,logs,tmp"
-        ensembled.dev/aspect-config: 1b7882d85f
+        ensembled.dev/aspect-config: c1577ae773
         ensembled.dev/aspect-credentials: b0efbbc430
         ensembled.dev/aspect-image: "4e34561843"
         ensembled.dev/aspect-jvm: a6eca8cdf4
@@ -1738,7 +1748,7 @@ spec:
       - emptyDir: {}
         name: tmp
       - configMap:
-          name: production-config-1b7882d85f
+          name: production-config-c1577ae773
         name: ensembled-config
       - downwardAPI:
           items:

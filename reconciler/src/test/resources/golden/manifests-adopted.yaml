@@ -601,12 +601,17 @@ data:
     autopurge.purgeInterval=1
     autopurge.snapRetainCount=3
     client.certReload=true
+    cnxTimeout=2000
     connectToLearnerMasterLimit=3
     dataDir=/data
     dataLogDir=/data
     db.autocreate=false
     electionPortBindRetry=0
+    fastleader.maxNotificationInterval=1000
     initLimit=10
+    leader.maxTimeToWaitForEpoch=500
+    leaderConnectDelayDuringRetryMs=400
+    learner.closeSocketAsync=true
     metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider
     metricsProvider.httpPort=7000
     quorumListenOnAllIPs=true
@@ -624,7 +629,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: a51fbbe7fb
+    ensembled.dev/applied: 499fda337b
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -632,7 +637,7 @@ metadata:
     app.kubernetes.io/managed-by: ensembled-adoption
     app.kubernetes.io/name: zookeeper
     ensembled.dev/ensemble: kafka
-  name: kafka-config-36a40a5671
+  name: kafka-config-5155f73b1e
   namespace: streaming
 ---
 apiVersion: v1
@@ -782,7 +787,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 13ef601453
+    ensembled.dev/applied: 291aa1ea1a
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -809,7 +814,7 @@ spec:
         argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "conf,logs,tmp"
         ensembled.dev/aspect-client-tls: ed48946de7
-        ensembled.dev/aspect-config: a2c7446e6c
+        ensembled.dev/aspect-config: 31c97d9652
         ensembled.dev/aspect-credentials: b0efbbc430
         ensembled.dev/aspect-image: 4e34561843
         ensembled.dev/aspect-jvm: 6edf997230
@@ -949,7 +954,7 @@ spec:
       - emptyDir: {}
         name: tmp
       - configMap:
-          name: kafka-config-36a40a5671
+          name: kafka-config-5155f73b1e
         name: ensembled-config
       - downwardAPI:
           items:

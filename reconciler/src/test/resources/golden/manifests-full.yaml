@@ -567,12 +567,17 @@ data:
     admin.enableServer=false
     autopurge.purgeInterval=1
     autopurge.snapRetainCount=3
+    cnxTimeout=2000
     connectToLearnerMasterLimit=3
     dataDir=/data
     dataLogDir=/datalog
     db.autocreate=false
     electionPortBindRetry=0
+    fastleader.maxNotificationInterval=1000
     initLimit=10
+    leader.maxTimeToWaitForEpoch=500
+    leaderConnectDelayDuringRetryMs=400
+    learner.closeSocketAsync=true
     maxClientCnxns=100
     quorumListenOnAllIPs=true
     reconfigEnabled=true
@@ -585,7 +590,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 6697f8341e
+    ensembled.dev/applied: e2c905807f
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -593,7 +598,7 @@ metadata:
     app.kubernetes.io/instance: kafka
     app.kubernetes.io/managed-by: ensembled
     app.kubernetes.io/name: zookeeper
-  name: kafka-config-eb30e2f52d
+  name: kafka-config-37c8155f6d
   namespace: streaming
 ---
 apiVersion: v1
@@ -688,7 +693,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 7f4f55ba79
+    ensembled.dev/applied: 589bdad80c
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -715,7 +720,7 @@ spec:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "conf,logs,tmp"
-        ensembled.dev/aspect-config: eb30e2f52d
+        ensembled.dev/aspect-config: 37c8155f6d
         ensembled.dev/aspect-credentials: b0efbbc430
         ensembled.dev/aspect-image: 96bbbf8281
         ensembled.dev/aspect-jvm: 7f99616fda
@@ -865,7 +870,7 @@ spec:
       - emptyDir: {}
         name: tmp
       - configMap:
-          name: kafka-config-eb30e2f52d
+          name: kafka-config-37c8155f6d
         name: ensembled-config
       - downwardAPI:
           items:

@@ -567,12 +567,17 @@ data:
     admin.enableServer=false
     autopurge.purgeInterval=1
     autopurge.snapRetainCount=3
+    cnxTimeout=2000
     connectToLearnerMasterLimit=3
     dataDir=/data
     dataLogDir=/datalog
     db.autocreate=false
     electionPortBindRetry=0
+    fastleader.maxNotificationInterval=1000
     initLimit=10
+    leader.maxTimeToWaitForEpoch=500
+    leaderConnectDelayDuringRetryMs=400
+    learner.closeSocketAsync=true
     quorumListenOnAllIPs=true
     reconfigEnabled=true
     standaloneEnabled=false
@@ -584,7 +589,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 6368d0919b
+    ensembled.dev/applied: ca6cc1e7dd
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -592,7 +597,7 @@ metadata:
     app.kubernetes.io/instance: kafka
     app.kubernetes.io/managed-by: ensembled
     app.kubernetes.io/name: zookeeper
-  name: kafka-config-3658dbd77c
+  name: kafka-config-8298995a97
   namespace: streaming
 ---
 apiVersion: v1
@@ -687,7 +692,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: c9c5ae847b
+    ensembled.dev/applied: 64bf68208d
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -714,7 +719,7 @@ spec:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "conf,logs,tmp"
-        ensembled.dev/aspect-config: 3658dbd77c
+        ensembled.dev/aspect-config: 8298995a97
         ensembled.dev/aspect-credentials: b0efbbc430
         ensembled.dev/aspect-image: 4e34561843
         ensembled.dev/aspect-jvm: 6edf997230
@@ -840,7 +845,7 @@ spec:
       - emptyDir: {}
         name: tmp
       - configMap:
-          name: kafka-config-3658dbd77c
+          name: kafka-config-8298995a97
         name: ensembled-config
       - downwardAPI:
           items:

@@ -135,9 +135,14 @@ final class RealServers implements AutoCloseable {
 
     /** Makes a server resolve its own name to this address of loopback from its next lookup on. */
     void believesToBeAt(int id, String address) throws IOException {
+        resolves(id, address, "127.0.0.1");
+    }
+
+    /** Makes a server resolve its own name and the names of its peers to these addresses of loopback from its next lookup on. */
+    void resolves(int id, String own, String peers) throws IOException {
         List<String> hosts = new ArrayList<>();
         for (int other = 1; other <= MOST; other++) {
-            hosts.add((other == id ? address : "127.0.0.1") + " " + name(other));
+            hosts.add((other == id ? own : peers) + " " + name(other));
         }
         Path next = home(id).resolve("hosts.new");
         Files.write(next, hosts);
@@ -187,7 +192,7 @@ final class RealServers implements AutoCloseable {
         return home(id).resolve("data");
     }
 
-    private Path log(int id) {
+    Path log(int id) {
         return home(id).resolve("output.log");
     }
 

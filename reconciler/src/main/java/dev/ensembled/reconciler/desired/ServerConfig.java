@@ -22,6 +22,21 @@ public record ServerConfig(SortedMap<String, String> settings) {
     /** The four-letter words that ensembled and its probes use. */
     public static final String FOUR_LETTER_WORDS = "conf,mntr,ruok,srvr";
 
+    /** Defaults that shorten outages; docs/decisions/0039-election-settings.md has the measurements. */
+    private static final Map<String, String> AVAILABILITY = Map.of(
+            // A follower tries the new leader's port five times. With this delay, the leader may open it 1.6 s late.
+            "leaderConnectDelayDuringRetryMs", "400",
+            // A leader whose voters have given up on it starts a new election, instead of waiting for initLimit.
+            "leader.maxTimeToWaitForEpoch", "500",
+            // A server without a leader retries with backoff, by default only once a minute in the end.
+            "fastleader.maxNotificationInterval", "1000",
+            // The old address of a re-created pod drops packets, and the name is resolved again only after this
+            // timeout.
+            "cnxTimeout", "2000",
+            // With TLS, a follower cannot close its socket and start an election while a write to the lost leader
+            // blocks.
+            "learner.closeSocketAsync", "true");
+
     public ServerConfig {
         settings = java.util.Collections.unmodifiableSortedMap(new TreeMap<>(settings));
     }
@@ -62,6 +77,9 @@ public record ServerConfig(SortedMap<String, String> settings) {
         // A new leader may have another address than its name still resolves to; ZooKeeper retries that address for as
         // long as initLimit, which also limits the transfer of the data, before it resolves the name again.
         settings.put("connectToLearnerMasterLimit", "3");
+        AVAILABILITY.entrySet().stream()
+                .filter(setting -> !isSetByJvmOption(desired, setting.getKey()))
+                .forEach(setting -> settings.put(setting.getKey(), setting.getValue()));
         settings.put("autopurge.snapRetainCount", "3");
         settings.put("autopurge.purgeInterval", "1");
         settings.put("admin.enableServer", "false");
@@ -75,6 +93,14 @@ public record ServerConfig(SortedMap<String, String> settings) {
         // A server that lost its data must not vote with an empty database (docs/invariants.md, rule 10).
         settings.put("db.autocreate", "false");
         return new ServerConfig(settings);
+    }
+
+    /** ZooKeeper turns these keys of zoo.cfg into system properties, so a default there would override the user's JVM option. It reads one of them without the prefix too. */
+    private static boolean isSetByJvmOption(Desired desired, String key) {
+        return desired.spec().jvm().options().stream()
+                .map(option -> option.split("=", 2)[0])
+                .anyMatch(name -> name.equals("-Dzookeeper." + key)
+                        || (key.endsWith("closeSocketAsync") && name.equals("-D" + key)));
     }
 
     /** Adds settings, which take precedence; of four-letter words, both lists are allowed. */

@@ -7,6 +7,7 @@ import dev.ensembled.reconciler.desired.ServerConfig.Endpoint;
 import dev.ensembled.reconciler.desired.ServerConfig.Layout;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -29,11 +30,16 @@ class ServerConfigTest {
                         admin.enableServer=false
                         autopurge.purgeInterval=1
                         autopurge.snapRetainCount=3
+                        cnxTimeout=2000
                         connectToLearnerMasterLimit=3
                         dataDir=/data
                         db.autocreate=false
                         dynamicConfigFile=/conf/zoo.cfg.dynamic
+                        fastleader.maxNotificationInterval=1000
                         initLimit=10
+                        leader.maxTimeToWaitForEpoch=500
+                        leaderConnectDelayDuringRetryMs=400
+                        learner.closeSocketAsync=true
                         maxClientCnxns=0
                         reconfigEnabled=true
                         standaloneEnabled=false
@@ -73,5 +79,22 @@ class ServerConfigTest {
                         server.3=kafka-2.kafka-headless:2888:3888:participant;0.0.0.0:2181
                         server.4=kafka-3.kafka-headless:2888:3888:observer;0.0.0.0:2181
                         """);
+    }
+
+    @Test
+    void electionDefaultsGiveWayToConfigAndToJvmOptions() {
+        EnsembleSpec spec = SpecSketch.of(3)
+                .config(Map.of("leaderConnectDelayDuringRetryMs", "100"))
+                .options(List.of("-Dzookeeper.leader.maxTimeToWaitForEpoch=-1", "-Dlearner.closeSocketAsync=false"))
+                .build();
+
+        ServerConfig config = ServerConfig.of(
+                Desired.of(new EnsembleId("streaming", "kafka"), spec, 1),
+                new Layout(Map.of(), ServerConfigTest::endpoint));
+
+        assertThat(config.settings())
+                .containsEntry("leaderConnectDelayDuringRetryMs", "100")
+                .containsKey("fastleader.maxNotificationInterval")
+                .doesNotContainKeys("leader.maxTimeToWaitForEpoch", "learner.closeSocketAsync");
     }
 }
