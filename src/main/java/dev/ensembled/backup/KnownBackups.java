@@ -29,7 +29,9 @@ record KnownBackups(String destination, boolean asked, Instant readAt, BackupSta
                 destination,
                 false,
                 Instant.EPOCH,
-                new BackupStatus(last.backups(), null, last.failed(), last.handledRequest()));
+                // A backup that was running has ended with the previous daemon, so its request is open again.
+                new BackupStatus(
+                        last.backups(), null, last.failed(), last.running() == null ? last.handledRequest() : null));
     }
 
     boolean isToBeRead(Instant now) {

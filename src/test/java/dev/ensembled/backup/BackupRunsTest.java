@@ -2,6 +2,7 @@ package dev.ensembled.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.ensembled.Retained;
 import dev.ensembled.backup.destination.Catalog;
 import dev.ensembled.backup.destination.Destination;
@@ -466,5 +467,26 @@ class BackupRunsTest {
                 .until(
                         () -> runs.observe(copy, restoring(destination)).filling(),
                         state -> state.state() != Filling.State.RUNNING);
+    }
+
+    @Test
+    void requestWhoseBackupEndedWithThePreviousDaemonIsOpenAgain() throws IOException {
+        Desired kafka = desired(KAFKA, keepingIn("own"));
+        Desired solr = desired(new EnsembleId("search", "solr"), keepingIn("own"));
+        EnsembleStatus interrupted = reported("{\"running\": \"2026-01-01T00:00:00Z\", \"handledRequest\": \"now\"}");
+        EnsembleStatus finished = reported("{\"handledRequest\": \"now\"}");
+
+        assertThat(firstReport(kafka, interrupted).handledRequest()).isNull();
+        assertThat(firstReport(solr, finished).handledRequest()).isEqualTo("now");
+    }
+
+    private BackupStatus firstReport(Desired desired, EnsembleStatus reported) {
+        return Awaitility.await()
+                .until(() -> runs.observe(desired, reported).status(), Optional::isPresent)
+                .orElseThrow();
+    }
+
+    private static EnsembleStatus reported(String backup) throws IOException {
+        return new ObjectMapper().readValue("{\"backup\": " + backup + "}", EnsembleStatus.class);
     }
 }
