@@ -33,10 +33,10 @@ rules:
   - apiGroups: [""]
     resources: [pods/eviction]
     verbs: [create]
-  # For dry runs, by which the daemon finds out before a server leaves whether a quota or a policy would refuse its next pod; without this
-  # right it does not ask. And for the pods that copy and replace data, with the component backups.
+  # The daemon creates a pod and its PVCs when an error at a lower ordinal blocks the StatefulSet controller, as while a log volume is
+  # added. Before an eviction, a dry run shows whether a quota or a policy would reject the next pod. Backups and restores run in pods too.
   - apiGroups: [""]
-    resources: [pods]
+    resources: [pods, persistentvolumeclaims]
     verbs: [create]
   # Whether two revisions of a StatefulSet with different names have the same pod template.
   - apiGroups: [apps]

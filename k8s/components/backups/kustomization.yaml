@@ -1,6 +1,5 @@
 # Destinations of backups. Your overlay adds the ConfigMap ensembled-backups, and the Secret ensembled-backup-default with the access key for
-# the destination default, as docs/backups.md shows. Allows the daemon to run commands in pods, through which the data reaches it, and to create
-# the claims of servers that begin with a backup.
+# the destination default, as docs/backups.md shows. Allows the daemon to run commands in pods, through which the data reaches it.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 configMapGenerator:
@@ -30,9 +29,3 @@ patches:
           apiGroups: [""]
           resources: [pods/exec]
           verbs: [get, create]
-      - op: add
-        path: /rules/-
-        value:
-          apiGroups: [""]
-          resources: [persistentvolumeclaims]
-          verbs: [create]

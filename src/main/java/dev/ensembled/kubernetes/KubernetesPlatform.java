@@ -19,6 +19,7 @@ import dev.ensembled.kubernetes.client.RecentWrites;
 import dev.ensembled.kubernetes.client.WatchDelay;
 import dev.ensembled.kubernetes.observe.Budgets;
 import dev.ensembled.kubernetes.observe.DriftConflict;
+import dev.ensembled.kubernetes.observe.IncompletePods;
 import dev.ensembled.kubernetes.observe.LastComparisons;
 import dev.ensembled.kubernetes.observe.LastComparisons.Differences;
 import dev.ensembled.kubernetes.observe.Members;
@@ -165,7 +166,10 @@ public final class KubernetesPlatform implements Platform, DryRun {
                 unified,
                 Budgets.of(names, live),
                 live.statefulSet()
-                        .map(set -> new Replicas(ObjectShapes.replicas(set), StatefulSetOperations.version(set)))
+                        .map(set -> new Replicas(
+                                ObjectShapes.replicas(set),
+                                StatefulSetOperations.version(set),
+                                IncompletePods.of(desired, live)))
                         .orElse(Replicas.NONE),
                 remains,
                 volumes,

@@ -129,6 +129,11 @@ final class LocalSteps {
             public Outcome visit(Step.Rebuild step) {
                 return unsupported(step);
             }
+
+            @Override
+            public Outcome visit(Step.CreatePod step) {
+                return unsupported(step);
+            }
         });
     }
 

@@ -60,6 +60,7 @@ class InstallationIT {
         "list,   '',            secrets,                false",
         "delete, '',            secrets,                false",
         "patch,  '',            persistentvolumeclaims, true",
+        "create, '',            persistentvolumeclaims, true",
         "delete, '',            persistentvolumeclaims, false",
         "patch,  '',            pods,                   true",
         "create, '',            pods,                   true",

@@ -51,7 +51,8 @@ class KubernetesObjectsIT extends FormedEnsembleFixture {
                 .containsOnly(seen.target().orElseThrow().id());
         assertThat(seen.members().get(0).instance().orElseThrow().aspects())
                 .containsOnlyKeys("config", "credentials", "image", "jvm", "resources", "template");
-        assertThat(seen.budgets()).containsExactly(new Budget("kafka-budget", Set.of(1, 2, 3), 1, true));
+        assertThat(seen.budgets())
+                .containsExactly(new Budget("kafka-budget", Set.of(1, 2, 3), 1, true, Optional.of(1)));
         assertThat(changed).contains(desired.id());
     }
 

@@ -34,6 +34,7 @@ public final class SpecSketch {
     private Jvm jvm = DEFAULTS.jvm();
     private String storageSize = DEFAULTS.storage().size();
     private String storageClass;
+    private StorageSpec.Log log;
     private Replacement replacement;
     private EnsembleSpec.Placement placement = DEFAULTS.placement();
     private DeletionPolicy deletionPolicy = DEFAULTS.deletionPolicy();
@@ -100,6 +101,11 @@ public final class SpecSketch {
 
     public SpecSketch storageSize(String size) {
         storageSize = size;
+        return this;
+    }
+
+    public SpecSketch logVolume(boolean separate) {
+        log = separate ? new StorageSpec.Log("1Gi", null) : null;
         return this;
     }
 
@@ -211,7 +217,7 @@ public final class SpecSketch {
                 config,
                 jvm,
                 null,
-                new StorageSpec(storageSize, storageClass, null, null, replacement),
+                new StorageSpec(storageSize, storageClass, log, null, replacement),
                 DEFAULTS.podTemplate(),
                 null,
                 placement,

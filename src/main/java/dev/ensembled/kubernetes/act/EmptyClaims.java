@@ -30,8 +30,17 @@ record EmptyClaims(KubernetesClient client, StatefulSet owner, List<PersistentVo
                 new FreshObjects(client)
                         .claims(names).stream()
                                 .filter(Volumes::isEmpty)
+                                .filter(claim -> isFromTemplateOf(owner, claim))
                                 .filter(claim -> claim.getMetadata().getDeletionTimestamp() == null)
                                 .toList());
+    }
+
+    /** The PVCs for a new claim template are created before the StatefulSet that has it. */
+    private static boolean isFromTemplateOf(StatefulSet set, PersistentVolumeClaim claim) {
+        return set.getSpec().getVolumeClaimTemplates().stream().anyMatch(template -> claim.getMetadata()
+                .getName()
+                .startsWith(template.getMetadata().getName() + "-"
+                        + set.getMetadata().getName() + "-"));
     }
 
     /** Asks the API server whether it would permit the release, before anything has changed. */

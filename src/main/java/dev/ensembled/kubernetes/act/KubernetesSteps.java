@@ -35,6 +35,7 @@ public final class KubernetesSteps {
     private final StatefulSetOperations statefulSets;
     private final Adoption adoption;
     private final NextPod nextPod;
+    private final PodCreation podCreation;
 
     public KubernetesSteps(
             KubernetesClient client,
@@ -51,6 +52,7 @@ public final class KubernetesSteps {
         this.disruptions = new Disruptions(client, writes);
         this.statefulSets = new StatefulSetOperations(client, writes);
         this.nextPod = new NextPod(client);
+        this.podCreation = new PodCreation(client, writes);
         this.adoption = new Adoption(client, writes, changes, statefulSets);
     }
 
@@ -105,8 +107,7 @@ public final class KubernetesSteps {
                 return changes.apply(names, shapes.released(desired, shape), step.objects());
             }
             Manifests wanted = Manifests.of(desired, shape);
-            Outcome admitted =
-                    nextPod.tryRelease(names, wanted.statefulSet().getSpec().getTemplate());
+            Outcome admitted = nextPod.tryRelease(names, wanted.statefulSet());
             Outcome released = admitted.isApplied() ? changes.apply(names, wanted, step.objects()) : admitted;
             return released.isApplied() ? changes.deleteCopyOfTemplate(names) : released;
         }
@@ -219,6 +220,11 @@ public final class KubernetesSteps {
             Outcome deleted = kept.isApplied() ? claims.delete(names, ordered) : kept;
             Outcome ended = deleted.isApplied() ? disruptions.delete(names, step.instance()) : deleted;
             return deleted.isApplied() && ended.isStale() ? deleted : ended;
+        }
+
+        @Override
+        public Outcome visit(Step.CreatePod step) {
+            return podCreation.take(desired, step);
         }
 
         @Override

@@ -4,10 +4,9 @@ import dev.ensembled.kubernetes.client.ApiFailure;
 import dev.ensembled.kubernetes.client.FreshObjects;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.desired.ObjectNames;
+import dev.ensembled.reconciler.desired.StatefulSetPods;
 import dev.ensembled.reconciler.rollout.Gate;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodBuilder;
-import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -27,17 +26,24 @@ record NextPod(KubernetesClient client) {
      * accepted pod is answered with a conflict: admission comes before the check of the name.
      */
     Outcome tryCreation(ObjectNames names, Pod present) {
-        return tryCreation(names, new FreshObjects(client).statefulSet(names), present);
+        return tryCreation(names, new FreshObjects(client).statefulSet(names), present, false);
     }
 
     /** Asks the same for a pod template that is about to be released: with one that admission refuses, no pod that is lost would come back. */
-    Outcome tryRelease(ObjectNames names, PodTemplateSpec template) {
+    Outcome tryRelease(ObjectNames names, StatefulSet wanted) {
+        return tryFirstPod(names, wanted, false);
+    }
+
+    /** Asks the same for a StatefulSet whose pods the daemon will create itself, so a missing permission is a rejection too. */
+    Outcome tryOwnCreation(ObjectNames names, StatefulSet wanted) {
+        return tryFirstPod(names, wanted, true);
+    }
+
+    private Outcome tryFirstPod(ObjectNames names, StatefulSet wanted, boolean byDaemon) {
         FreshObjects fresh = new FreshObjects(client);
-        Optional<StatefulSet> set = fresh.statefulSet(names).map(live -> new StatefulSetBuilder(live)
-                .editSpec()
-                .withTemplate(template)
-                .endSpec()
-                .build());
+        Optional<StatefulSet> set = fresh.statefulSet(names)
+                .map(live ->
+                        new StatefulSetBuilder(live).withSpec(wanted.getSpec()).build());
         // The pods of a list are reduced, and a quota is judged by the resources of the present one.
         return fresh.pods(names).stream()
                 .filter(pod -> !pod.isMarkedForDeletion())
@@ -46,19 +52,25 @@ record NextPod(KubernetesClient client) {
                         .inNamespace(names.id().namespace())
                         .withName(pod.getMetadata().getName())
                         .get())
-                .map(present -> tryCreation(names, set, present))
+                .map(present -> tryCreation(names, set, present, byDaemon))
                 .orElseGet(Outcome.Applied::new);
     }
 
-    private Outcome tryCreation(ObjectNames names, Optional<StatefulSet> set, Pod present) {
+    private Outcome tryCreation(ObjectNames names, Optional<StatefulSet> set, Pod present, boolean byDaemon) {
         try {
             set.ifPresent(found -> client.raw(
                     "/api/v1/namespaces/" + names.id().namespace() + "/pods?dryRun=All",
                     "POST",
-                    of(found, present.getMetadata().getName())));
+                    new StatefulSetPods(found).pod(present.getMetadata().getName())));
             return new Outcome.Applied();
         } catch (KubernetesClientException e) {
             ApiFailure failure = new ApiFailure(e);
+            if (byDaemon && failure.message().contains(NO_RIGHT)) {
+                return new Outcome.Blocked(
+                        Gate.REFUSED_BY_API,
+                        "while the log volume is added, ensembled has to create the pods itself: "
+                                + failure.explained());
+            }
             return isRefused(failure, present)
                     ? new Outcome.Blocked(
                             Gate.REFUSED_BY_API,
@@ -79,36 +91,5 @@ record NextPod(KubernetesClient client) {
                 .filter(refusal -> refusal.endsWithout(present.getSpec()))
                 .isPresent();
         return (failure.refused() || failure.refusedByAdmission().isPresent()) && !unknown && !hasRoom;
-    }
-
-    /** The pod as the StatefulSet controller creates it. */
-    private static Pod of(StatefulSet set, String name) {
-        PodTemplateSpec template = set.getSpec().getTemplate();
-        PodBuilder pod = new PodBuilder()
-                .withMetadata(template.getMetadata())
-                .withSpec(template.getSpec())
-                .editMetadata()
-                .withName(name)
-                .withNamespace(set.getMetadata().getNamespace())
-                .addToLabels("statefulset.kubernetes.io/pod-name", name)
-                .addNewOwnerReference()
-                .withApiVersion(set.getApiVersion())
-                .withKind(set.getKind())
-                .withName(set.getMetadata().getName())
-                .withUid(set.getMetadata().getUid())
-                .withController(true)
-                .endOwnerReference()
-                .endMetadata()
-                .editSpec()
-                .withHostname(name)
-                .withSubdomain(set.getSpec().getServiceName())
-                .endSpec();
-        set.getSpec().getVolumeClaimTemplates().forEach(claim -> pod.editSpec()
-                .addNewVolume()
-                .withName(claim.getMetadata().getName())
-                .withNewPersistentVolumeClaim(claim.getMetadata().getName() + "-" + name, false)
-                .endVolume()
-                .endSpec());
-        return pod.build();
     }
 }

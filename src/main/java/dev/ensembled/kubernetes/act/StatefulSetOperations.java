@@ -6,6 +6,7 @@ import dev.ensembled.kubernetes.client.FreshObjects;
 import dev.ensembled.kubernetes.client.MergePatch;
 import dev.ensembled.kubernetes.client.Precondition;
 import dev.ensembled.kubernetes.client.RecentWrites;
+import dev.ensembled.kubernetes.observe.ObjectShapes;
 import dev.ensembled.kubernetes.observe.Volumes;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.desired.CanonicalJson;
@@ -154,7 +155,7 @@ public record StatefulSetOperations(KubernetesClient client, RecentWrites writes
      */
     public Outcome rebuild(Desired desired, Shape shape, Step.RecreateStatefulSet rebuild) {
         ObjectNames names = ObjectNames.of(desired);
-        HasMetadata anew =
+        StatefulSet anew =
                 Manifests.of(desired, shape.withWantedVolumes(desired)).statefulSet();
         return ApiFailure.expecting(rebuild.describe(), () -> {
             Optional<StatefulSet> live = set(names);
@@ -167,7 +168,14 @@ public record StatefulSetOperations(KubernetesClient client, RecentWrites writes
             }
             if (live.isPresent()) {
                 EmptyClaims empty = EmptyClaims.of(client, names, live.get());
+                if (wouldStrandLog(desired, live.get(), anew)) {
+                    return new Outcome.Stale("a server has got its log volume since it was observed");
+                }
                 empty.tryRelease();
+                Outcome prepared = new PodCreation(client, writes).prepareForNewClaims(desired, live.get(), anew);
+                if (!prepared.isApplied()) {
+                    return prepared;
+                }
                 orphan(names, live.get());
                 if (!isGone(() -> !exists(names, live.get()))) {
                     return new Outcome.Stale("StatefulSet/" + names.statefulSet() + " is not deleted yet");
@@ -211,6 +219,18 @@ public record StatefulSetOperations(KubernetesClient client, RecentWrites writes
                 return TAKEN;
             });
         });
+    }
+
+    /**
+     * Whether a claim template would be dropped although a server may have moved its log to such a volume. This is read after the PVCs without a
+     * volume: one that is bound later fails the precondition of its release.
+     */
+    private boolean wouldStrandLog(Desired desired, StatefulSet present, StatefulSet next) {
+        ObjectNames names = ObjectNames.of(desired);
+        return names.isOurs(present)
+                && ObjectShapes.hasLogTemplate(names, present)
+                && !ObjectShapes.hasLogTemplate(names, next)
+                && !ObjectShapes.lags(desired, present, new FreshObjects(client).read(names));
     }
 
     private void orphan(ObjectNames names, StatefulSet live) {

@@ -8,13 +8,13 @@ import dev.ensembled.reconciler.desired.Manifests;
 import dev.ensembled.reconciler.desired.ObjectNames;
 import dev.ensembled.reconciler.desired.ServerConfig.Endpoint;
 import dev.ensembled.reconciler.desired.StartPermitText;
+import dev.ensembled.reconciler.desired.StatefulSetPods;
 import dev.ensembled.reconciler.observed.Instance.StartPermit;
 import dev.ensembled.reconciler.observed.Membership;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
-import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodSpecBuilder;
@@ -226,17 +226,7 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set) {
 
     /** Returns the claims of a member, as the controller of the StatefulSet creates them. */
     List<PersistentVolumeClaim> claims(int member) {
-        return set.getSpec().getVolumeClaimTemplates().stream()
-                .map(template -> new PersistentVolumeClaimBuilder()
-                        .withMetadata(template.getMetadata())
-                        .editMetadata()
-                        .withName(template.getMetadata().getName() + "-" + names.pod(member))
-                        .withNamespace(names.id().namespace())
-                        .addToLabels(set.getSpec().getSelector().getMatchLabels())
-                        .endMetadata()
-                        .withSpec(template.getSpec())
-                        .build())
-                .toList();
+        return new StatefulSetPods(set).claims(names.pod(member));
     }
 
     private String permit(StartPermit how, int member, Membership membership) {

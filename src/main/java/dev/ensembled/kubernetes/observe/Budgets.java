@@ -4,11 +4,13 @@ import dev.ensembled.kubernetes.client.EnsembleObjects;
 import dev.ensembled.kubernetes.client.Selectors;
 import dev.ensembled.reconciler.desired.ObjectNames;
 import dev.ensembled.reconciler.observed.Budget;
+import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetStatus;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -35,6 +37,10 @@ public final class Budgets {
                 && Objects.equals(
                         status.getObservedGeneration(), budget.getMetadata().getGeneration());
         int allowed = status == null || status.getDisruptionsAllowed() == null ? 0 : status.getDisruptionsAllowed();
-        return new Budget(budget.getMetadata().getName(), members, allowed, current);
+        Optional<Integer> own = Optional.ofNullable(budget.getSpec().getMaxUnavailable())
+                .filter(value ->
+                        names.isOurs(budget) && budget.getMetadata().getName().equals(names.budget()))
+                .map(IntOrString::getIntVal);
+        return new Budget(budget.getMetadata().getName(), members, allowed, current, own);
     }
 }

@@ -7,6 +7,7 @@ import dev.ensembled.reconciler.desired.CanonicalJson;
 import dev.ensembled.reconciler.desired.Drift.Difference;
 import dev.ensembled.reconciler.desired.FieldOwner;
 import dev.ensembled.reconciler.desired.StartPermitText;
+import dev.ensembled.reconciler.desired.StatefulSetPods;
 import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Topology;
 import io.fabric8.kubernetes.api.model.Container;
@@ -21,7 +22,6 @@ import java.util.TreeMap;
 
 /** Converts pods to instances of servers. */
 final class Instances {
-    private static final String REVISION = "controller-revision-hash";
 
     /** The only field of a running pod that determines its server and can be changed in place. */
     private static final Difference IMAGE = ofServer("image");
@@ -38,7 +38,7 @@ final class Instances {
         Optional<String> edited = editedImage(pod, aspects);
         edited.ifPresent(digest -> aspects.put("image", digest));
         String revision =
-                Objects.requireNonNullElse(pod.getMetadata().getLabels().get(REVISION), "");
+                Objects.requireNonNullElse(pod.getMetadata().getLabels().get(StatefulSetPods.REVISION_LABEL), "");
         return Instance.builder(pod.getMetadata().getName(), pod.getMetadata().getUid(), created)
                 .version(pod.getMetadata().getResourceVersion())
                 .revision(edited.isPresent() ? revision + "+edited" : revision, aspects)

@@ -16,7 +16,9 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -97,11 +99,17 @@ public record Members(
     private Member missing(int id, ObjectNames names, EnsembleObjects live, EnsembleStatus status) {
         // Nothing in the cluster shows since when a pod has been missing, so the status of the ensemble remembers it
         String why = status.missingSince(id)
-                .flatMap(since -> live.statefulSet()
-                        .flatMap(set -> events.refusal(set, names.pod(id), since))
-                        .or(() -> events.release(names, names.pod(id), since)))
+                .flatMap(since -> events.release(names, names.pod(id), since)
+                        .or(() -> live.statefulSet().flatMap(set -> whyNotCreated(names.pod(id), set, live, since))))
                 .orElse("pod does not exist");
         return new Member(id, Optional.empty(), new Server.Down(why), Optional.empty());
+    }
+
+    private Optional<String> whyNotCreated(String pod, StatefulSet set, EnsembleObjects live, Instant since) {
+        return IncompletePods.terminatingClaim(pod, set, live)
+                .map(claim -> "its PVC " + claim.getMetadata().getName() + " is still being deleted (finalizers: "
+                        + String.join(", ", claim.getFinalizers()) + ")")
+                .or(() -> events.refusal(set, pod, since));
     }
 
     private Instance instance(Pod pod, Server server, List<PersistentVolumeClaim> claims) {

@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The current shape of an ensemble's objects, which a change has to keep. */
@@ -44,12 +45,19 @@ public final class ObjectShapes {
     }
 
     private static boolean usesLogVolume(ObjectNames names, Pod pod) {
+        return log(names, pod) == LogVolume.OWN;
+    }
+
+    private static LogVolume log(ObjectNames names, Pod pod) {
         boolean mounts = pod.getSpec().getVolumes().stream()
                 .map(Volume::getPersistentVolumeClaim)
                 .filter(Objects::nonNull)
                 .flatMap(claim -> names.claim(claim.getClaimName()).stream())
                 .anyMatch(Claim::isOfLog);
-        return mounts && !LogVolume.hasLeft(Aspects.of(pod.getMetadata().getAnnotations()));
+        if (!mounts) {
+            return LogVolume.SHARED;
+        }
+        return LogVolume.hasLeft(Aspects.of(pod.getMetadata().getAnnotations())) ? LogVolume.LEAVING : LogVolume.OWN;
     }
 
     /** Whether the StatefulSet can return to the template of this pod: a server would not find a transaction log that has moved since. */
@@ -60,10 +68,7 @@ public final class ObjectShapes {
     }
 
     private static LogVolume log(Desired desired, StatefulSet set) {
-        if (!hasLogTemplate(ObjectNames.of(desired), set)) {
-            return LogVolume.SHARED;
-        }
-        return desired.spec().storage().log() != null ? LogVolume.OWN : LogVolume.LEAVING;
+        return LogVolume.of(desired).now(hasLogTemplate(ObjectNames.of(desired), set));
     }
 
     /**
@@ -87,7 +92,7 @@ public final class ObjectShapes {
     }
 
     /** Whether a StatefulSet makes claims for the transaction log alone. */
-    static boolean hasLogTemplate(ObjectNames names, StatefulSet set) {
+    public static boolean hasLogTemplate(ObjectNames names, StatefulSet set) {
         return !names.logClaim().equals(names.dataClaim())
                 && set.getSpec().getVolumeClaimTemplates().stream()
                         .anyMatch(template -> name(template).equals(names.logClaim()));
@@ -118,14 +123,14 @@ public final class ObjectShapes {
      * transaction log on a volume that the spec no longer asks for.
      */
     public static boolean lags(Desired desired, StatefulSet set, EnsembleObjects live) {
-        List<Pod> pods = live.pods();
         LogVolume log = log(desired, set);
         if (log == LogVolume.LEAVING) {
-            return pods.size() >= replicas(set)
-                    && pods.stream()
-                            .allMatch(pod -> PodPhase.isReady(pod)
-                                    && LogVolume.hasLeft(
-                                            Aspects.of(pod.getMetadata().getAnnotations())));
+            ObjectNames names = ObjectNames.of(desired);
+            Stream<String> ordinals =
+                    IntStream.range(0, replicas(set)).mapToObj(ordinal -> names.pod(desired.firstId() + ordinal));
+            return Stream.concat(ordinals, live.pods().stream().map(pod -> pod.getMetadata()
+                            .getName()))
+                    .allMatch(pod -> hasLogOnDataVolume(names, pod, live));
         }
         boolean replaced = desired.spec().storage().replacement() == Replacement.Rolling;
         boolean getsLog = log == LogVolume.SHARED && desired.spec().storage().log() != null;
@@ -137,6 +142,18 @@ public final class ObjectShapes {
                                 || !haveVolumes(desired, claim.getKey(), live.claims())
                                 || claim.getValue().bytes()
                                         < wanted(desired, claim.getKey()).bytes());
+    }
+
+    /** A revert must not depend on a log volume that cannot be provisioned, and a PVC without a volume has never held a log. */
+    private static boolean hasLogOnDataVolume(ObjectNames names, String pod, EnsembleObjects live) {
+        boolean neverHadVolume = live.find("PersistentVolumeClaim", names.logClaim() + "-" + pod)
+                .filter(claim -> Volumes.isEmpty((PersistentVolumeClaim) claim))
+                .isPresent();
+        return neverHadVolume
+                || live.find("Pod", pod)
+                        .map(Pod.class::cast)
+                        .filter(found -> log(names, found).hasLogOnDataVolume(PodPhase.isReady(found)))
+                        .isPresent();
     }
 
     public static int replicas(StatefulSet set) {
@@ -172,6 +189,8 @@ public final class ObjectShapes {
                 && Volumes.origin(claim, Optional.of(set)) == Origin.FORMER
                 && ObjectNames.of(desired)
                         .claim(claim.getMetadata().getName())
+                        // Without the claim template, the PVC of a log volume is a leftover that no pod waits for.
+                        .filter(place -> !place.isOfLog() || hasLogTemplate(ObjectNames.of(desired), set))
                         .filter(place -> isOther(desired.spec().storage(), place.isOfLog(), claim))
                         .isPresent();
     }

@@ -35,6 +35,10 @@ import org.jboss.logging.Logger;
 public final class PodEvents {
     private static final Logger LOG = Logger.getLogger(PodEvents.class);
     private static final Duration LONG_ENOUGH = Duration.ofSeconds(15);
+
+    /** After a burst, Kubernetes lets a controller report one Event for each object in this time. */
+    private static final Duration EVENT_RATE_LIMIT = Duration.ofMinutes(5);
+
     private static final Set<String> SAY_NOTHING = Set.of("", "Pending", "ContainerCreating", "PodInitializing");
 
     /** Of a storage class that cannot make the volume, and of a claim without a class. */
@@ -83,14 +87,14 @@ public final class PodEvents {
     }
 
     /**
-     * Returns why a pod of a StatefulSet is missing, if its creation was refused.
+     * Returns the warning of a StatefulSet that explains why its pod is missing.
      *
      * @param since when the pod was first missing
      */
     Optional<String> refusal(StatefulSet set, String pod, Instant since) {
         return clock.instant().isAfter(since.plus(LONG_ENOUGH))
                 ? newest.ask(set.getMetadata().getUid() + "/" + pod, () -> refusing(pod, since, ask(set.getMetadata())))
-                        .map(event -> event.getReason() + " (" + event.getMessage() + ")")
+                        .map(event -> event.getReason() + " (" + summary(event) + ")")
                 : Optional.empty();
     }
 
@@ -136,13 +140,31 @@ public final class PodEvents {
                                 + ", so its StatefulSet does not count it and cannot create another one: restore the label, or delete the pod");
     }
 
-    /** Returns the newest Event about this pod; an old one is about a pod that was created in the end. */
+    /**
+     * Returns the newest failure to create this pod, or else the failure at another ordinal that keeps the controller from reaching it. An old
+     * failure to create is about a pod that was created in the end.
+     */
     static Optional<Event> refusing(String pod, Instant since, List<Event> events) {
-        return events.stream()
+        List<Event> rejections = events.stream()
                 .filter(event -> "FailedCreate".equals(event.getReason()))
-                .filter(event -> text(event.getMessage()).contains("Pod " + pod + " "))
                 .filter(event -> !at(event).isBefore(since.truncatedTo(ChronoUnit.SECONDS)))
-                .max(Comparator.comparing(PodEvents::at));
+                .toList();
+        return latest(rejections.stream()
+                        .filter(event -> text(event.getMessage()).contains("Pod " + pod + " "))
+                        .toList())
+                .or(() -> latest(rejections))
+                .or(() -> latest(events.stream()
+                        .filter(event -> "FailedUpdate".equals(event.getReason()))
+                        .filter(event -> at(event).isAfter(since.minus(EVENT_RATE_LIMIT)))
+                        .toList()));
+    }
+
+    /** The message of a rejected update continues with a diff of the whole pod. */
+    static String summary(Event event) {
+        String message = text(event.getMessage());
+        return "FailedUpdate".equals(event.getReason())
+                ? message.replaceFirst("(?s)( other than |\\n).*", "")
+                : message;
     }
 
     /** Returns no Events if they cannot be read: the pod stays unexplained, which is no reason to abort the observation. */

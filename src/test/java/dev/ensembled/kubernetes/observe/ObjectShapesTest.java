@@ -6,15 +6,18 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.ensembled.kubernetes.client.EnsembleObjects;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.desired.Manifests;
+import dev.ensembled.reconciler.desired.StatefulSetPods;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -33,30 +36,68 @@ class ObjectShapesTest {
     })
     void statefulSetLagsWhileAnEmptyClaimIsFromFormerTemplates(
             String storageClass, String size, String volume, boolean lags) throws Exception {
-        Desired desired = Desired.of(
-                new EnsembleId("streaming", "kafka"), new ObjectMapper().readValue(SPEC, EnsembleSpec.class), 1);
-        StatefulSet set = Manifests.of(desired).objects().stream()
-                .filter(StatefulSet.class::isInstance)
-                .map(StatefulSet.class::cast)
-                .findFirst()
-                .orElseThrow();
+        Desired desired = desired(SPEC);
+        StatefulSet set = created(desired);
+        PersistentVolumeClaim claim = claim("data-kafka-0", storageClass, size, volume.isEmpty() ? null : volume);
+
+        assertThat(ObjectShapes.lags(desired, set, objects(set, List.of(), claim)))
+                .isEqualTo(lags);
+    }
+
+    /** As after the revert of a log volume whose PVCs a quota has rejected in part. */
+    @Test
+    void emptyLogClaimThatIsLeftOverDoesNotMakeTheStatefulSetLag() throws Exception {
+        Desired desired = desired(SPEC);
+        StatefulSet set = created(desired);
+
+        assertThat(ObjectShapes.lags(desired, set, objects(set, List.of(), logClaim(null))))
+                .isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', true", "pvc-1, false"})
+    void logVolumeOfAStartingServerIsDroppedOnlyWhileItsClaimHasNoVolume(String volume, boolean lags) throws Exception {
+        String single = "{\"version\":\"3.9.5\",\"voters\":1";
+        StatefulSet set = created(desired(single + ",\"storage\":{\"log\":{\"size\":\"1Gi\"}}}"));
+        List<Pod> pods = List.of(new StatefulSetPods(set).pod("kafka-0"));
+
+        assertThat(ObjectShapes.lags(
+                        desired(single + "}"), set, objects(set, pods, logClaim(volume.isEmpty() ? null : volume))))
+                .isEqualTo(lags);
+    }
+
+    private static Desired desired(String spec) throws Exception {
+        return Desired.of(
+                new EnsembleId("streaming", "kafka"), new ObjectMapper().readValue(spec, EnsembleSpec.class), 1);
+    }
+
+    private static StatefulSet created(Desired desired) {
+        StatefulSet set = Manifests.of(desired).statefulSet();
         set.getMetadata().setCreationTimestamp("2026-01-02T00:00:00Z");
-        PersistentVolumeClaim claim = new PersistentVolumeClaimBuilder()
+        return set;
+    }
+
+    private static PersistentVolumeClaim logClaim(String volume) {
+        return claim("datalog-kafka-0", "fast", "1Gi", volume);
+    }
+
+    private static PersistentVolumeClaim claim(String name, String storageClass, String size, String volume) {
+        return new PersistentVolumeClaimBuilder()
                 .withNewMetadata()
-                .withName("data-kafka-0")
+                .withName(name)
                 .withCreationTimestamp("2026-01-01T00:00:00Z")
                 .endMetadata()
                 .withNewSpec()
                 .withStorageClassName(storageClass)
-                .withVolumeName(volume.isEmpty() ? null : volume)
+                .withVolumeName(volume)
                 .withNewResources()
                 .withRequests(Map.of("storage", new Quantity(size)))
                 .endResources()
                 .endSpec()
                 .build();
-        EnsembleObjects live = new EnsembleObjects(
-                List.of(), List.of(), List.of(), List.of(), Optional.of(set), List.of(), List.of(claim));
+    }
 
-        assertThat(ObjectShapes.lags(desired, set, live)).isEqualTo(lags);
+    private static EnsembleObjects objects(StatefulSet set, List<Pod> pods, PersistentVolumeClaim claim) {
+        return new EnsembleObjects(List.of(), List.of(), List.of(), List.of(), Optional.of(set), pods, List.of(claim));
     }
 }

@@ -43,7 +43,7 @@ class PodEventsTest {
     }
 
     @Test
-    void missingPodIsExplainedByItsOwnNewRefusalOnly() {
+    void missingPodIsExplainedByItsOwnNewRefusalOrByTheOrdinalThatBlocksIt() {
         Instant since = Instant.parse("2026-01-01T00:00:05.500Z");
         Event old = refusal("kafka-1", "2026-01-01T00:00:04Z");
         Event ofAnother = refusal("kafka-11", "2026-01-01T00:00:07Z");
@@ -53,7 +53,23 @@ class PodEventsTest {
         assertThat(PodEvents.refusing("kafka-1", since, List.of(old, last, first, ofAnother, UNMOUNTED)))
                 .contains(last);
         assertThat(PodEvents.refusing("kafka-1", since, List.of(old, ofAnother, UNMOUNTED)))
+                .contains(ofAnother);
+        assertThat(PodEvents.refusing("kafka-1", since, List.of(old, UNMOUNTED)))
                 .isEmpty();
+    }
+
+    @Test
+    void failedUpdateOfAnotherPodIsReportedWithoutItsDiff() {
+        Event failed = event("FailedUpdate", "2026-01-01T00:00:04Z");
+        failed.setMessage(
+                "update Pod kafka-0 in StatefulSet kafka failed error: Pod \"kafka-0\" is invalid: spec: Forbidden: pod updates may"
+                        + " not change fields other than `spec.containers[*].image`\n@@ -1,5 +1,12 @@");
+
+        assertThat(PodEvents.refusing("kafka-1", Instant.parse("2026-01-01T00:01:00Z"), List.of(failed)))
+                .contains(failed);
+        assertThat(PodEvents.refusing("kafka-1", Instant.parse("2026-01-01T00:30:00Z"), List.of(failed)))
+                .isEmpty();
+        assertThat(PodEvents.summary(failed)).startsWith("update Pod kafka-0").endsWith("may not change fields");
     }
 
     @Test

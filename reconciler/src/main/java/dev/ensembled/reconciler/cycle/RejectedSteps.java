@@ -52,7 +52,15 @@ final class RejectedSteps {
             Instant retry = step.equals(Rebalancing.STEP_KEY)
                     ? attempt.ended().plus(ensemble.spec().rollout().progressDeadline())
                     : retryAt(since, attempt);
-            steps.put(step, new Rejected(step, rejection.gate().toString(), rejection.reason(), since, retry));
+            steps.put(
+                    step,
+                    new Rejected(
+                            step,
+                            attempt.step().isRequired(),
+                            rejection.gate().toString(),
+                            rejection.reason(),
+                            since,
+                            retry));
         });
         known.put(ensemble.id(), new Known(ensemble.generation(), List.copyOf(steps.values())));
     }

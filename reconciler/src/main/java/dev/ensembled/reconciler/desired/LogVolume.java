@@ -22,8 +22,25 @@ public enum LogVolume {
     /** The aspect of a revision whose servers have left the volume of the log, and still mount it. */
     private static final String ASPECT = "log-volume";
 
-    static LogVolume of(Desired desired) {
+    /** Returns the layout that the spec asks for. */
+    public static LogVolume of(Desired desired) {
         return desired.spec().storage().log() == null ? SHARED : OWN;
+    }
+
+    /** Returns the layout that leads to this one in a StatefulSet with or without the claim template for the log. */
+    public LogVolume now(boolean hasClaimTemplate) {
+        if (!hasClaimTemplate) {
+            return SHARED;
+        }
+        return this == OWN ? OWN : LEAVING;
+    }
+
+    /**
+     * Whether the server of a pod with this layout is known to have its log on the data volume, so that its log volume can be dropped. A
+     * server moves its log when it starts, which is certain only once it is ready.
+     */
+    public boolean hasLogOnDataVolume(boolean ready) {
+        return this == SHARED || (this == LEAVING && ready);
     }
 
     /** Adds the aspect to a pod template. */

@@ -4,6 +4,7 @@ import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.cycle.Platform;
 import dev.ensembled.reconciler.cycle.SanityTest;
 import dev.ensembled.reconciler.desired.Desired;
+import dev.ensembled.reconciler.observed.Budget;
 import dev.ensembled.reconciler.observed.Member.HostPort;
 import dev.ensembled.reconciler.observed.ObjectState;
 import dev.ensembled.reconciler.observed.ObjectState.State;
@@ -28,7 +29,9 @@ final class ForecastPlatform implements Platform, SanityTest {
     private Observed observed;
 
     ForecastPlatform(Observed observed, Revision wanted, ForecastClock clock, UnaryOperator<Observed> changedEffect) {
-        this.observed = observed;
+        // A plan does not list how the PDB closes and opens again while members join.
+        this.observed = observed.withBudgets(
+                observed.budgets().stream().map(Budget::withoutValue).toList());
         this.wanted = wanted;
         this.clock = clock;
         this.changedEffect = changedEffect;

@@ -23,6 +23,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 
@@ -235,6 +237,14 @@ record StepEffect(Observed observed, Desired desired, Revision wanted, Instant n
     @Override
     public Observed visit(Step.Rebuild step) {
         return withBlankDisk(step.member());
+    }
+
+    @Override
+    public Observed visit(Step.CreatePod step) {
+        Replicas replicas = observed.replicas();
+        Set<Integer> others = new TreeSet<>(replicas.incomplete());
+        others.remove(step.member());
+        return restarted(step.member()).withReplicas(new Replicas(replicas.count(), replicas.version(), others));
     }
 
     /** The member is back with a blank disk, and does not serve yet. */

@@ -59,6 +59,11 @@ public record ObjectState(
         return kind.equals("StatefulSet") || kind.equals("Configuration");
     }
 
+    /** Whether this is the ensemble's own PDB. */
+    public boolean isBudget() {
+        return kind.equals("PodDisruptionBudget");
+    }
+
     /** {@code Kind/name}. */
     public String label() {
         return kind + "/" + name;

@@ -102,9 +102,18 @@ public record Observed(
      *
      * @param count 0 while it keeps none
      * @param version of the platform's object that holds the count, which changes with it; empty where there is none
+     * @param incomplete the members for which the StatefulSet controller has work to do: the pod is missing, has ended for good, or lacks a PVC
      */
-    public record Replicas(int count, String version) {
+    public record Replicas(int count, String version, Set<Integer> incomplete) {
         public static final Replicas NONE = new Replicas(0, "");
+
+        public Replicas {
+            incomplete = Set.copyOf(incomplete);
+        }
+
+        public Replicas(int count, String version) {
+            this(count, version, Set.of());
+        }
     }
 
     /** Returns this observation with these states of objects. */

@@ -22,11 +22,12 @@ public record Rejections(Optional<String> violations, Optional<String> unsupport
      * A step that the platform rejected.
      *
      * @param step the key of the step
+     * @param required whether the rejection blocks the spec
      * @param gate the name of the gate that the platform reported
      * @param since when it was rejected first
      * @param retryAt when it is tried again
      */
-    public record Rejected(String step, String gate, String reason, Instant since, Instant retryAt) {
+    public record Rejected(String step, boolean required, String gate, String reason, Instant since, Instant retryAt) {
         /** Whether it is too early to try again. */
         public boolean waitsAt(Instant now) {
             return now.isBefore(retryAt);

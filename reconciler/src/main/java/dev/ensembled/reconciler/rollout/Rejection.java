@@ -20,7 +20,7 @@ public final class Rejection {
     /** Returns the rejection that only a person can resolve; empty if there is none. */
     public static Optional<Decision> stalling(Situation situation) {
         return situation.refusal().or(() -> situation.observed().rejections().steps().stream()
-                .filter(Rejection::isRequired)
+                .filter(Rejected::required)
                 .map(rejected -> decision(situation, rejected))
                 .filter(Decision::isStalled)
                 .findFirst());
@@ -37,7 +37,7 @@ public final class Rejection {
     /** Returns the gate of the first rejection of anything that the spec needs. */
     static Optional<Decision> any(Situation situation) {
         return situation.refusal().or(() -> waiting(situation)
-                .filter(Rejection::isRequired)
+                .filter(Rejected::required)
                 .findFirst()
                 .map(rejected -> decision(situation, rejected)));
     }
@@ -59,13 +59,17 @@ public final class Rejection {
     /** Returns why the eviction that spreads the voters was rejected; empty if it was not, or is to be tried again. */
     static Optional<String> ofRebalancing(Situation situation) {
         return waiting(situation)
-                .filter(rejected -> !isRequired(rejected))
+                .filter(rejected -> rejected.step().equals(Rebalancing.STEP_KEY))
                 .findFirst()
                 .map(Rejected::reason);
     }
 
-    private static boolean isRequired(Rejected rejected) {
-        return !rejected.step().equals(Rebalancing.STEP_KEY);
+    /** Returns why the last attempt at the step with this key was rejected; empty if it was not. */
+    static Optional<String> reasonFor(Situation situation, String key) {
+        return situation.observed().rejections().steps().stream()
+                .filter(rejected -> rejected.step().equals(key))
+                .findFirst()
+                .map(Rejected::reason);
     }
 
     private static Stream<Rejected> waiting(Situation situation) {

@@ -15,6 +15,7 @@ import java.util.Optional;
  * waits or is rejected holds it up (docs/invariants.md, rule 13).
  *
  * <ol>
+ *   <li>Give the PDB the {@linkplain ToleratedDisruptions value that the membership tolerates}.
  *   <li>Restore objects that another manager changed or deleted, and {@linkplain Release#withdraw withdraw} a revision that has failed.
  *   <li>Test the last reconfiguration {@linkplain SanityTesting by a write}, while all members serve.
  *   <li>Give a member {@linkplain LostVolumes whose node was deleted} new volumes.
@@ -33,7 +34,8 @@ import java.util.Optional;
  * </ol>
  */
 final class Repair {
-    private static final List<Rule> OBJECTS = List.of(Repair::restoreObjects, Release::withdraw);
+    private static final List<Rule> OBJECTS =
+            List.of(ToleratedDisruptions::adjustBudget, Repair::restoreObjects, Release::withdraw);
 
     private static final List<Rule> MEMBERS = List.of(
             SanityTesting::testReconfiguration,

@@ -13,6 +13,7 @@ import java.util.Optional;
  * those of docs/invariants.md.
  *
  * <ol>
+ *   <li>Create the {@linkplain MissingPods pods that the StatefulSet controller does not create}.
  *   <li>Prepare the {@linkplain Rollback rollback} that a person asks for, or cancel a restore.
  *   <li>{@linkplain Stop Stop} all servers, keep them stopped, or let them start again.
  *   <li>Record that the ensemble is about to be {@linkplain Bootstrap bootstrapped}, or {@linkplain Restoration restored}, while nothing of it
@@ -35,7 +36,8 @@ public final class Rollout {
     }
 
     static Decision next(Situation situation) {
-        Decision decision = Rollback.next(situation)
+        Decision decision = MissingPods.next(situation)
+                .or(() -> Rollback.next(situation))
                 .or(() -> Restoration.cancelled(situation))
                 .or(() -> Stop.next(situation))
                 .or(() -> begin(situation))

@@ -70,7 +70,10 @@ public record Situation(
                     int last = desired.replicasUpTo(lastVoter) % 2 == 0 && !committed.has(lastVoter + 1)
                             ? lastVoter + 1
                             : lastVoter;
-                    return replicas == desired.members().size()
+                    boolean keepsRoles = desired.members().stream()
+                            .filter(slot -> committed.has(slot.id()))
+                            .allMatch(slot -> slot.voter() == committed.voters().contains(slot.id()));
+                    return keepsRoles && replicas == desired.members().size()
                             ? desired
                             : desired.with(IntStream.range(desired.firstId(), desired.firstId() + replicas)
                                     .mapToObj(id -> new MemberSlot(id, id <= last))

@@ -40,6 +40,11 @@ public sealed interface Step {
         return describe();
     }
 
+    /** Whether a rejection of the step blocks the spec. Other rejections are only mentioned in a reason. */
+    default boolean isRequired() {
+        return true;
+    }
+
     /** The id of the member that the step is about; empty if it is about several members or none. */
     default Optional<Integer> affectedMember() {
         return Optional.empty();
@@ -136,6 +141,8 @@ public sealed interface Step {
         T visit(ReplaceVolumes step) throws X;
 
         T visit(Rebuild step) throws X;
+
+        T visit(CreatePod step) throws X;
     }
 
     /** A step that is about one member. */
@@ -496,7 +503,41 @@ public sealed interface Step {
 
         @Override
         public String key() {
-            return reasons.contains(RestartReason.REBALANCE) ? Rebalancing.STEP_KEY : describe();
+            return isRequired() ? describe() : Rebalancing.STEP_KEY;
+        }
+
+        @Override
+        public boolean isRequired() {
+            return !reasons.contains(RestartReason.REBALANCE);
+        }
+    }
+
+    /**
+     * Do for one member what the StatefulSet controller would do: delete its pod if that has ended for good, and create its missing PVCs and
+     * its missing pod from the StatefulSet. Stops no server.
+     *
+     * @param instance the pod that has ended or lacks a PVC; empty if the pod is missing
+     */
+    record CreatePod(int member, Optional<Instance> instance) implements OfMember {
+
+        @Override
+        public <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X {
+            return visitor.visit(this);
+        }
+
+        @Override
+        public StepKind kind() {
+            return StepKind.CreatingPod;
+        }
+
+        @Override
+        public String describe() {
+            return "create the pod and the PVCs of member " + member;
+        }
+
+        @Override
+        public boolean isRequired() {
+            return false;
         }
     }
 

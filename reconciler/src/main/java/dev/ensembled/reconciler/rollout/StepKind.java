@@ -15,6 +15,7 @@ public enum StepKind {
     ReconfiguringMembership("Reconfigured", Disruption.POSSIBLE),
     ScalingDown("ScaledDown", Disruption.POSSIBLE),
     ExpandingVolume("ExpandingVolume", Disruption.NONE),
+    CreatingPod("CreatedPod", Disruption.NONE),
     RecreatingStatefulSet("RecreatedStatefulSet", Disruption.POSSIBLE),
     TakingSnapshot("SnapshotTaken", Disruption.POSSIBLE),
     CreatingChroot("CreatedChroot", Disruption.NONE),

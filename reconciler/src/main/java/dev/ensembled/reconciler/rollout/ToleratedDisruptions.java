@@ -3,9 +3,13 @@ package dev.ensembled.reconciler.rollout;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Membership;
+import dev.ensembled.reconciler.observed.ObjectState;
+import dev.ensembled.reconciler.observed.ObjectState.State;
+import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** How many members may be unavailable at once, as the PodDisruptionBudget of the ensemble may say. */
@@ -30,6 +34,33 @@ public final class ToleratedDisruptions {
                                 Quorum.of(membership).margin(membership.voters()))
                         : 1)
                 .orElse(Integer.MAX_VALUE);
+    }
+
+    /**
+     * Returns the step that gives the PDB its value; empty if it has it. This is a repair, so it does not wait for a change that is refused or
+     * rejected (docs/invariants.md, rule 13).
+     */
+    static Optional<Decision> adjustBudget(Situation situation) {
+        Observed observed = situation.observed();
+        Optional<Integer> present = observed.budgets().stream()
+                .flatMap(budget -> budget.ownMaxUnavailable().stream())
+                .findFirst();
+        List<ObjectState> budget = observed.objects().stream()
+                .filter(object -> object.isBudget() && object.state() != State.DRIFT_CONFLICT)
+                .toList();
+        if (present.isEmpty() || budget.isEmpty()) {
+            return Optional.empty();
+        }
+        int limit = situation.desired().spec().budget().maxUnavailable();
+        // The limit of a refused spec is not rolled out. It only decides whether a closed PDB opens again.
+        int meanwhile = present.get() > 0 ? present.get() : Math.min(limit, 1);
+        int allowed = situation.refusal().isPresent() ? meanwhile : limit;
+        int value = Math.min(allowed, situation.tolerated());
+        return value == present.get()
+                ? Optional.empty()
+                : Optional.of(new Decision.Act(
+                        new Step.Apply(budget, situation.replicas(), value, false),
+                        "the membership tolerates " + value + " unavailable members"));
     }
 
     /**

@@ -71,7 +71,7 @@ final class UnavailableMember {
                     "member " + member.id() + " cannot serve (" + found.signature() + ")" + notReplaced() + ". "
                             + explain(found));
         }
-        String reason = "member " + member.id() + " " + state() + notReplaced();
+        String reason = "member " + member.id() + " " + state() + notReplaced() + notCreated();
         if (ranOutOfMemory() && !isOutdated()) {
             return Closed.stalledAs(Gate.MEMBER_OUT_OF_MEMORY, reason + ". " + Shortage.of(situation, member));
         }
@@ -97,6 +97,12 @@ final class UnavailableMember {
     private String notReplaced() {
         return ReplacementGates.explain(situation, member)
                 .map(held -> "; it is outdated, and is not replaced because " + held)
+                .orElse("");
+    }
+
+    private String notCreated() {
+        return MissingPods.rejection(situation, member)
+                .map(rejection -> "; ensembled cannot " + rejection)
                 .orElse("");
     }
 

@@ -107,7 +107,7 @@ class StopTest {
                 Optional.empty(),
                 Optional.empty(),
                 List.of(new Rejections.Rejected(
-                        stop, "refused-by-api", "denied", Scene.NOW, Scene.NOW.plusSeconds(9)))));
+                        stop, true, "refused-by-api", "denied", Scene.NOW, Scene.NOW.plusSeconds(9)))));
 
         assertThat(decide(scene)).isEqualTo(new Decision.Stalled(Gate.REFUSED_BY_API, "denied"));
         assertThat(step(scene.neverTested())).contains(StepKind.RunningSanityTest);

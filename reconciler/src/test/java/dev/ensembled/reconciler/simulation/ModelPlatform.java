@@ -92,7 +92,13 @@ final class ModelPlatform implements Platform, SanityTest {
         return next.accept(new Step.PlatformVisitor<Outcome, RuntimeException>() {
             @Override
             public Outcome visit(Step.Apply step) {
-                ModelTemplate wanted = ModelTemplate.of(desired.spec());
+                ModelTemplate wanted = cluster.api.fresh().templateFor(ModelTemplate.of(desired.spec()));
+                if (applies(step, "PodDisruptionBudget")) {
+                    cluster.api.applyBudget(Math.min(desired.spec().budget().maxUnavailable(), step.tolerated()));
+                    if (step.objects().size() == 1) {
+                        return new Outcome.Applied();
+                    }
+                }
                 return apply(step.releases() ? wanted : cluster.api.template().orElse(wanted), step);
             }
 
@@ -143,7 +149,8 @@ final class ModelPlatform implements Platform, SanityTest {
 
             @Override
             public Outcome visit(Step.RecreateStatefulSet step) {
-                cluster.api.recreateStatefulSet(store.pushedSpec().bytes());
+                cluster.api.recreateStatefulSet(
+                        ModelTemplate.of(desired.spec()), store.pushedSpec().bytes());
                 return new Outcome.Applied();
             }
 
@@ -183,6 +190,11 @@ final class ModelPlatform implements Platform, SanityTest {
             }
 
             @Override
+            public Outcome visit(Step.CreatePod step) {
+                return createPod(cluster.member(step.member()));
+            }
+
+            @Override
             public Outcome visit(Step.Replace step) {
                 return replace(step);
             }
@@ -203,9 +215,26 @@ final class ModelPlatform implements Platform, SanityTest {
                 template,
                 Math.max(step.replicas(), cluster.api.replicas()),
                 store.pushedSpec().bytes());
-        boolean hasService =
-                step.objects().stream().anyMatch(object -> object.kind().equals("Service"));
-        return hasService && cluster.api.isServiceEdited() ? rejected("the Service") : new Outcome.Applied();
+        return applies(step, "Service") && cluster.api.isServiceEdited()
+                ? rejected("the Service")
+                : new Outcome.Applied();
+    }
+
+    private static boolean applies(Step.Apply step, String kind) {
+        return step.objects().stream().anyMatch(object -> object.kind().equals(kind));
+    }
+
+    private Outcome createPod(ModelMember member) {
+        ApiSnapshot now = cluster.api.fresh();
+        if (!now.incomplete().contains(member.id) || now.pending()) {
+            return new Outcome.Stale("the pod or the StatefulSet has changed");
+        }
+        if (!cluster.controller.isAdmitted(member)) {
+            return rejected("the pod");
+        }
+        cluster.trace("ensembled creates the pod of member " + member.id);
+        cluster.pods.createFromStatefulSet(member);
+        return new Outcome.Applied();
     }
 
     private static Outcome rejected(String what) {

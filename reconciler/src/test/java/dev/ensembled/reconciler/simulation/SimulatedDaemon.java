@@ -26,6 +26,9 @@ final class SimulatedDaemon {
     private static final long RESTART_MS = 1_500;
     private static final long STEP_TO_CYCLE_MS = 50;
 
+    /** The driver polls while a member is down. The simulation does so only while a pod is missing, since no watch event may end that. */
+    private static final long POLL_MS = 2_000;
+
     private final ModelCluster cluster;
     private final ModelStore store;
     private final ForecastChecker forecasts;
@@ -156,6 +159,9 @@ final class SimulatedDaemon {
             return;
         } else {
             nextCycleAt = cluster.now() + RESYNC_MS;
+        }
+        if (!result.observed().replicas().incomplete().isEmpty()) {
+            wakeBy(cluster.now() + POLL_MS);
         }
         failures = 0;
     }

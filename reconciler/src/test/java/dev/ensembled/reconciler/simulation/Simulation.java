@@ -1,6 +1,7 @@
 package dev.ensembled.reconciler.simulation;
 
 import dev.ensembled.reconciler.rollout.Decision;
+import dev.ensembled.reconciler.simulation.check.BudgetChecker;
 import dev.ensembled.reconciler.simulation.check.FinalStateChecker;
 import dev.ensembled.reconciler.simulation.check.ForecastChecker;
 import dev.ensembled.reconciler.simulation.check.HistoryChecker;
@@ -42,6 +43,7 @@ final class Simulation {
     private final ForecastChecker forecasts;
     private final HistoryChecker histories;
     private final LivenessChecker liveness;
+    private final BudgetChecker budgets;
     private final SimulatedDaemon daemon;
     private int injected;
 
@@ -63,6 +65,7 @@ final class Simulation {
         ModelBackups backups = new ModelBackups(cluster, histories::taken);
         this.liveness = new LivenessChecker(cluster, store, backups);
         this.oracle = new Oracle(cluster, store, backups, history);
+        this.budgets = new BudgetChecker(cluster, history);
         this.forecasts = new ForecastChecker(cluster, store, history, mutation.forecaster());
         this.daemon = new SimulatedDaemon(
                 cluster,
@@ -112,6 +115,7 @@ final class Simulation {
         new FinalStateChecker(history, cluster, store).check(daemon.lastDecision());
         liveness.check(daemon.lastDecision().orElseThrow());
         forecasts.check();
+        budgets.check();
         histories.check(daemon.lastDecision());
         if (history.isUndisturbed()) {
             oracle.requireMinimalDisruption(firstLeader);
@@ -134,9 +138,11 @@ final class Simulation {
             injected++;
         }
         oracle.afterEvent();
+        budgets.afterEvent();
         if (cluster.now() >= daemon.nextCycleAt()) {
             daemon.runCycle();
             oracle.afterEvent();
+            budgets.afterEvent();
         }
     }
 

@@ -105,7 +105,7 @@ record ClusterState(
     private static MemberState of(ModelCluster cluster, ModelStore store, ModelMember member) {
         long now = cluster.now();
         Membership committed = cluster.log.committed();
-        ModelTemplate wanted = store.template();
+        ModelTemplate wanted = cluster.api.fresh().templateFor(store.template());
         return new MemberState(
                 member.id,
                 committed.has(member.id),

@@ -213,7 +213,7 @@ public final class FinalStateChecker {
     private boolean failsSanityTestByRevision() {
         return any(member -> member.serves(cluster.now())
                 && !member.template.passesSanityTest()
-                && (member.template.equals(store.template()) || cannotRestart(member) || wouldSpread(member)));
+                && (member.template.equals(wantedNow()) || cannotRestart(member) || wouldSpread(member)));
     }
 
     private boolean cannotRestart(ModelMember member) {
@@ -230,7 +230,7 @@ public final class FinalStateChecker {
     private boolean wouldSpread(ModelMember member) {
         return member.leads
                 && !member.template.acceptsWritesAsLeader()
-                && any(other -> other.template.equals(store.template()));
+                && any(other -> other.template.equals(wantedNow()));
     }
 
     private boolean mustBeReplaced() {
@@ -247,6 +247,11 @@ public final class FinalStateChecker {
 
     private boolean cannotMoveLeader() {
         return cannotRestart(cluster.peers.leader().orElseThrow());
+    }
+
+    /** A log volume is added or dropped only when the ensemble is healthy. */
+    private ModelTemplate wantedNow() {
+        return cluster.api.fresh().templateFor(store.template());
     }
 
     private boolean isPaused() {
@@ -270,7 +275,7 @@ public final class FinalStateChecker {
     private boolean isStuckAtBadRevision(Stalled stalled) {
         return cluster.members.stream()
                 .filter(member -> !member.serves(cluster.now()) && !member.template.isGood())
-                .anyMatch(member -> member.template.equals(store.template())
+                .anyMatch(member -> member.template.equals(wantedNow())
                         || stalled.reason().contains("end the pause")
                         || isBlocked()
                         || waitsForApproval(member));

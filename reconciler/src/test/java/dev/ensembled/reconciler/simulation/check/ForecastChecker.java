@@ -55,7 +55,7 @@ public final class ForecastChecker {
     /** The daemon has taken a step. */
     public void taken(Step step) {
         if (isCompared(step)) {
-            taken.add(step.describe());
+            taken.add(describe(step));
         }
     }
 
@@ -65,7 +65,7 @@ public final class ForecastChecker {
             List<String> steps = expected.steps().stream()
                     .map(ForecastStep::step)
                     .filter(this::isCompared)
-                    .map(Step::describe)
+                    .map(ForecastChecker::describe)
                     .toList();
             require(
                     steps.equals(taken) && expected.ending() instanceof Ending.Done,
@@ -80,6 +80,22 @@ public final class ForecastChecker {
     private boolean isCompared(Step step) {
         boolean permitsFormerMember =
                 step instanceof Step.PermitStart permit && permit.member() <= history.voters() + history.observers();
-        return step.kind() != StepKind.RunningSanityTest && !permitsFormerMember;
+        return step.kind() != StepKind.RunningSanityTest
+                && !permitsFormerMember
+                && !describe(step).isEmpty();
+    }
+
+    /** A forecast leaves out how the PDB closes and opens again while members join. */
+    private static String describe(Step step) {
+        return step instanceof Step.Apply apply
+                ? new Step.Apply(
+                                apply.objects().stream()
+                                        .filter(object -> !object.isBudget())
+                                        .toList(),
+                                apply.replicas(),
+                                apply.tolerated(),
+                                apply.releases())
+                        .describe()
+                : step.describe();
     }
 }

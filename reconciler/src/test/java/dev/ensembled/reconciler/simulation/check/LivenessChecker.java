@@ -2,6 +2,7 @@ package dev.ensembled.reconciler.simulation.check;
 
 import static dev.ensembled.reconciler.simulation.check.Invariants.require;
 
+import dev.ensembled.reconciler.desired.LogVolume;
 import dev.ensembled.reconciler.rollout.Decision;
 import dev.ensembled.reconciler.rollout.Gate;
 import dev.ensembled.reconciler.rollout.WaitsFor;
@@ -74,12 +75,15 @@ public final class LivenessChecker {
                         "member " + member.id() + " is not repaired at " + last));
     }
 
-    /** While the servers on a new revision cannot start, a lost pod has to come back on the tested one. */
+    /** While the servers on a new revision cannot start, a lost pod has to come back on the tested one, unless the log has moved since. */
     private void requireTestedTemplate() {
         String tested = store.status().memory().sanityTestedRevision();
         ModelTemplate template = cluster.api.template().orElseThrow();
         boolean testedServes = cluster.members.stream()
-                .anyMatch(member -> member.ready && member.template.id().equals(tested));
+                .anyMatch(member -> member.ready
+                        && member.template.id().equals(tested)
+                        && member.template.log() == template.log()
+                        && template.log() != LogVolume.LEAVING);
         require(
                 template.canStart() || !testedServes,
                 "a lost pod would come back on " + template.id() + ", which has failed");

@@ -222,6 +222,8 @@ final class EventPools {
             PARTITION_LEARNER,
             KEEP_ROLE,
             EventType.STOP_DNS,
+            EventType.REJECT_POD,
+            EventType.HOLD_DELETED_CLAIM,
             LAG_CACHES);
 
     private EventPools() {}
@@ -255,4 +257,9 @@ final class EventPools {
     };
 
     static final EventType[] LOSSES = {DELETE_POD, DELETE_POD, DELETE_VOLUME};
+
+    static final EventType[] LOG_VOLUME_PUSHES = {EventType.PUSH_LOG_VOLUME};
+
+    /** Errors at one ordinal, which keep the StatefulSet controller from the later ones. */
+    static final EventType[] CONTROLLER_ERRORS = {EventType.REJECT_POD, EventType.HOLD_DELETED_CLAIM};
 }

@@ -85,6 +85,13 @@ final class HistoryGenerator {
             add(1 + random.nextInt(2), EventPools.STOPS, LAST_PUSH);
             add(2, EventPools.STARTS, LAST_PUSH);
         }
+        if (arbitraryPushes && oneIn(8)) {
+            add(1 + random.nextInt(2), EventPools.LOG_VOLUME_PUSHES, LAST_PUSH);
+        }
+        if (faults && oneIn(8)) {
+            add(1, EventPools.CONTROLLER_ERRORS, LAST_PUSH);
+            add(1, EventPools.LOSSES, LAST_PUSH);
+        }
         return new History(seed, voters, observers, bootstraps, backups, events);
     }
 

@@ -1,15 +1,18 @@
 package dev.ensembled.reconciler.simulation.model;
 
+import dev.ensembled.reconciler.desired.LogVolume;
 import dev.ensembled.reconciler.observed.Budget;
 import dev.ensembled.reconciler.observed.Revision;
 import dev.ensembled.reconciler.simulation.history.EventType;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The API server with the controllers of StatefulSet and budget. Keeps earlier states, which the daemon's caches return. */
 public final class ApiServer {
@@ -26,6 +29,8 @@ public final class ApiServer {
     private long controllerActionAt = ModelMember.NEVER;
     private int replicas;
     private long claimTemplateBytes;
+    private boolean logClaimTemplate;
+    private final List<ModelMember> drained = new ArrayList<>();
     private boolean serviceEdited;
     private boolean changed = true;
     private final Set<EventType> rejected = EnumSet.noneOf(EventType.class);
@@ -70,20 +75,55 @@ public final class ApiServer {
                 cluster.members.stream()
                         .map(member -> member.disk)
                         .filter(disk -> disk.hasClaim)
-                        .map(Disk::volume)
+                        .flatMap(disk -> logClaimTemplate
+                                ? Stream.of(disk.volume(), disk.logVolume())
+                                : Stream.of(disk.volume()))
                         .toList(),
                 applied,
                 actual,
                 revision,
                 controllerActionAt != ModelMember.NEVER,
                 replicas,
+                cluster.controller.incomplete(),
                 claimTemplateBytes,
+                logClaimTemplate,
+                cluster.members.stream().allMatch(this::hasLogOnDataVolume),
                 serviceEdited,
                 budgets.own(),
                 budgets.all()));
         if (history.size() > MAX_SNAPSHOTS) {
             history.removeFirst();
         }
+    }
+
+    private boolean hasLogOnDataVolume(ModelMember member) {
+        return member.exists ? member.template.log().hasLogOnDataVolume(member.ready) : member.id > replicas;
+    }
+
+    boolean hasLogClaimTemplate() {
+        return logClaimTemplate;
+    }
+
+    /** Sets the value of the ensemble's own PDB, and creates that if it is missing. */
+    public void applyBudget(int maxUnavailable) {
+        budgets.apply(maxUnavailable);
+        changed();
+    }
+
+    /** The value of the ensemble's own PDB; empty if it does not exist. */
+    public Optional<Integer> maxUnavailable() {
+        return budgets.own();
+    }
+
+    void drained(ModelMember member) {
+        drained.add(member);
+    }
+
+    /** Returns the members that a drain has evicted since the last call. */
+    public List<ModelMember> takeDrained() {
+        List<ModelMember> members = List.copyOf(drained);
+        drained.clear();
+        return members;
     }
 
     public List<Budget> budgets() {
@@ -98,16 +138,16 @@ public final class ApiServer {
         return claimTemplateBytes;
     }
 
-    /** Applies all objects. The size in the volumeClaimTemplate is immutable: it takes effect for a new StatefulSet only. */
+    /** Applies the Service and the StatefulSet. The claim templates are immutable: they take effect for a new StatefulSet only. */
     public void apply(ModelTemplate template, int wantedReplicas, long bytes) {
         boolean differs = !actual.equals(Optional.of(template)) || replicas != wantedReplicas;
         if (applied.isEmpty()) {
             claimTemplateBytes = bytes;
+            logClaimTemplate = template.log() != LogVolume.SHARED;
         }
         applied = Optional.of(template);
         actual = applied;
         serviceEdited &= rejects(EventType.REJECT_SERVICE);
-        budgets.apply();
         if (differs) {
             scale(wantedReplicas);
         }
@@ -122,8 +162,11 @@ public final class ApiServer {
         changed();
     }
 
-    /** Recreates the StatefulSet with another size in its volumeClaimTemplate. */
-    public void recreateStatefulSet(long bytes) {
+    /** Recreates the StatefulSet with other claim templates, and with the pod template that mounts them. */
+    public void recreateStatefulSet(ModelTemplate template, long bytes) {
+        applied = Optional.of(template);
+        actual = applied;
+        logClaimTemplate = template.log() != LogVolume.SHARED;
         claimTemplateBytes = bytes;
         controllerActionAt = cluster.now() + CONTROLLER_MS;
         changed();
@@ -131,6 +174,7 @@ public final class ApiServer {
 
     void startHealthy(ModelTemplate template, int wantedReplicas, long bytes) {
         apply(template, wantedReplicas, bytes);
+        budgets.apply(1);
         compute(actual);
         controllerActionAt = ModelMember.NEVER;
         budgets.podsChanged();
@@ -159,8 +203,10 @@ public final class ApiServer {
         if (cluster.now() >= controllerActionAt) {
             controllerActionAt = ModelMember.NEVER;
             compute(actual);
-            cluster.pods.reconcilePods(replicas);
             changed();
+        }
+        if (controllerActionAt == ModelMember.NEVER && computed.isPresent()) {
+            cluster.pods.reconcilePods(replicas);
         }
         changed |= budgets.runController(replicas);
     }

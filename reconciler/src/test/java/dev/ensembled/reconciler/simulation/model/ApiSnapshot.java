@@ -1,5 +1,7 @@
 package dev.ensembled.reconciler.simulation.model;
 
+import dev.ensembled.reconciler.desired.Desired;
+import dev.ensembled.reconciler.desired.LogVolume;
 import dev.ensembled.reconciler.observed.Budget;
 import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.ObjectState;
@@ -9,6 +11,7 @@ import dev.ensembled.reconciler.observed.Volume;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What one observation reads from the API server.
@@ -17,7 +20,9 @@ import java.util.Optional;
  * @param actual the pod template of the StatefulSet, including edits by others
  * @param computed the newest revision that the controller has computed
  * @param pending whether the controller has not yet seen the newest StatefulSet
+ * @param incomplete the members whose pod the StatefulSet controller has to create
  * @param claimTemplateBytes the size in the volumeClaimTemplate
+ * @param ownBudget the value of the ensemble's PDB; empty if that does not exist
  */
 public record ApiSnapshot(
         long at,
@@ -28,9 +33,12 @@ public record ApiSnapshot(
         Optional<Revision> computed,
         boolean pending,
         int replicas,
+        Set<Integer> incomplete,
         long claimTemplateBytes,
+        boolean logClaimTemplate,
+        boolean logsAreOnDataVolumes,
         boolean serviceEdited,
-        boolean ownBudget,
+        Optional<Integer> ownBudget,
         List<Budget> budgets) {
 
     Optional<Revision> target() {
@@ -56,16 +64,38 @@ public record ApiSnapshot(
         return applied.isPresent() || !volumes.isEmpty() || highest() > 0;
     }
 
-    List<ObjectState> objects(ModelTemplate wanted, int wantedReplicas, long bytes) {
+    /** Returns the template that the spec asks for while the claim templates are as they are. */
+    public ModelTemplate templateFor(ModelTemplate pushed) {
+        return applied.isEmpty() && !logClaimTemplate
+                ? pushed
+                : pushed.with(pushed.log().now(logClaimTemplate));
+    }
+
+    /** Whether the StatefulSet has to be recreated with other claim templates. */
+    boolean lags(Desired desired, long bytes) {
+        return switch (LogVolume.of(desired).now(logClaimTemplate)) {
+            case LEAVING -> logsAreOnDataVolumes;
+            case SHARED -> desired.spec().storage().log() != null || claimTemplateBytes != bytes;
+            case OWN -> claimTemplateBytes != bytes;
+        };
+    }
+
+    List<ObjectState> objects(ModelTemplate wanted, int wantedReplicas, int maxUnavailable, boolean lags) {
         boolean first = applied.isEmpty();
         List<ObjectState> objects = new ArrayList<>();
         objects.add(object("Service", first ? State.MISSING : serviceEdited ? State.DRIFTED : State.CURRENT));
-        objects.add(object("PodDisruptionBudget", first ? State.MISSING : ownBudget ? State.CURRENT : State.DRIFTED));
-        objects.add(object("StatefulSet", statefulSet(wanted, wantedReplicas, bytes)));
+        objects.add(object(
+                "PodDisruptionBudget",
+                first
+                        ? State.MISSING
+                        : ownBudget
+                                .map(value -> value == maxUnavailable ? State.CURRENT : State.OUTDATED)
+                                .orElse(State.DRIFTED)));
+        objects.add(object("StatefulSet", statefulSet(wanted, wantedReplicas, lags)));
         return objects;
     }
 
-    private State statefulSet(ModelTemplate wanted, int wantedReplicas, long bytes) {
+    private State statefulSet(ModelTemplate wanted, int wantedReplicas, boolean lags) {
         if (applied.isEmpty()) {
             return State.MISSING;
         } else if (!actual.equals(applied)) {
@@ -73,7 +103,7 @@ public record ApiSnapshot(
         } else if (!actual.equals(Optional.of(wanted)) || replicas < wantedReplicas) {
             return State.OUTDATED;
         }
-        return claimTemplateBytes == bytes ? State.CURRENT : State.LAGGING;
+        return lags ? State.LAGGING : State.CURRENT;
     }
 
     private static ObjectState object(String kind, State state) {

@@ -22,6 +22,12 @@ public final class Disk {
     final int id;
     boolean hasClaim;
 
+    /** Until when a finalizer keeps its deleted PVC, so that no new pod can be created. */
+    long claimTerminatingUntil;
+
+    /** Whether the transaction log is on the log volume, where a pod without that volume does not find it. */
+    boolean logIsOnOwnVolume;
+
     /** The node of a local volume. */
     Optional<ModelNodes.Node> node = Optional.empty();
 
@@ -80,6 +86,7 @@ public final class Disk {
         if (replacement == Content.NOTHING) {
             membership = NO_MEMBERS;
             zxid = 0;
+            logIsOnOwnVolume = false;
         }
     }
 
@@ -132,5 +139,9 @@ public final class Disk {
 
     public Volume volume() {
         return new Volume("data-kafka-" + (id - 1), "data", id, requested, capacity, needsRestartSince, failure);
+    }
+
+    Volume logVolume() {
+        return Volume.of("datalog-kafka-" + (id - 1), "datalog", id, GIB, GIB);
     }
 }

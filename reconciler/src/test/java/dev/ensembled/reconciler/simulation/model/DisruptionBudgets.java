@@ -13,6 +13,7 @@ final class DisruptionBudgets {
     private static final long BUDGET_MS = 120;
     private final ModelCluster cluster;
     private boolean own;
+    private int maxUnavailable;
     private int allowed;
     /** Whether the budget permits the eviction of a pod that is not ready. */
     private boolean allowsUnready;
@@ -26,8 +27,8 @@ final class DisruptionBudgets {
         this.cluster = cluster;
     }
 
-    boolean own() {
-        return own;
+    Optional<Integer> own() {
+        return own ? Optional.of(maxUnavailable) : Optional.empty();
     }
 
     List<Budget> all() {
@@ -35,7 +36,7 @@ final class DisruptionBudgets {
                 cluster.members.stream().map(member -> member.id).collect(Collectors.toUnmodifiableSet());
         List<Budget> budgets = new ArrayList<>();
         if (own) {
-            budgets.add(new Budget("kafka-budget", everybody, allowed, current));
+            budgets.add(new Budget("kafka-budget", everybody, allowed, current, own()));
         }
         if (cluster.now() < foreignUntil) {
             budgets.add(new Budget("team-budget", everybody, 0, true));
@@ -43,9 +44,10 @@ final class DisruptionBudgets {
         return budgets;
     }
 
-    void apply() {
-        if (!own) {
+    void apply(int value) {
+        if (!own || maxUnavailable != value) {
             own = true;
+            maxUnavailable = value;
             current = false;
         }
     }
@@ -76,8 +78,9 @@ final class DisruptionBudgets {
             next = ModelMember.NEVER;
             current = true;
             long ready = cluster.members.stream().filter(member -> member.ready).count();
-            allowsUnready = replicas > 1 ? ready >= replicas - 1 : !Manifests.requiresAnyReady(1, replicas);
-            allowed = cluster.now() < exhaustedUntil ? 0 : (int) Math.max(0, ready - (replicas - 1));
+            int needed = Math.max(0, replicas - maxUnavailable);
+            allowsUnready = !Manifests.requiresAnyReady(maxUnavailable, replicas) || ready >= needed;
+            allowed = cluster.now() < exhaustedUntil ? 0 : (int) Math.max(0, ready - needed);
             changed = true;
         }
         return changed;
@@ -93,7 +96,8 @@ final class DisruptionBudgets {
             podsChanged();
             return Optional.empty();
         }
-        if (!covering.isEmpty() && covering.get(0).disruptionsAllowed() < 1) {
+        if (!covering.isEmpty()
+                && (covering.get(0).disruptionsAllowed() < 1 || !covering.get(0).current())) {
             return Optional.of("budget " + covering.get(0).name() + " allows no disruption");
         }
         allowed--;

@@ -43,6 +43,14 @@ public final class FaultInjector {
             case TAKE_NODE_DOWN -> takeNodeDown(member, until);
             case LOSE_NODE -> takeNodeDown(member, ModelMember.NEVER);
             case DRAIN_NODE -> member.drainUntil = until;
+            case REJECT_POD -> {
+                member.podRejectedUntil = Math.max(member.podRejectedUntil, until);
+                cluster.pods.terminate(member);
+            }
+            case HOLD_DELETED_CLAIM -> {
+                member.disk.claimTerminatingUntil = Math.max(member.disk.claimTerminatingUntil, until);
+                destroyDisk(member, Content.NOTHING);
+            }
             case DELETE_VOLUME -> destroyDisk(member, Content.NOTHING);
             case SWAP_VOLUME -> destroyDisk(member, Content.FOREIGN);
             case CORRUPT_DATA -> {

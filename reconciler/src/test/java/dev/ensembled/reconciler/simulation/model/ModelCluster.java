@@ -21,6 +21,7 @@ public final class ModelCluster {
     public final PodLifecycle pods;
     public final ApiServer api;
     public final ModelNodes nodes = new ModelNodes(this);
+    public final StatefulSetController controller = new StatefulSetController(this);
     private final long seed;
     private final List<String> events = new ArrayList<>();
     private final boolean tracing;

@@ -75,6 +75,9 @@ public final class ModelMember {
     public long nodeDownUntil;
     /** Until when its Kubernetes node is being drained. */
     long drainUntil;
+
+    /** Until when admission rejects a new pod of this member. */
+    long podRejectedUntil;
     /** The membership by which the server acts; a new one on disk becomes active with a delay. */
     public Membership activeMembership = Disk.NO_MEMBERS;
 
@@ -218,6 +221,7 @@ public final class ModelMember {
         long next = later(podActionAt, now, later(probeActionAt, now, later(serverActionAt, now, NEVER)));
         next = later(activatesMembershipAt, now, later(keepsRoleUntil, now, later(findsPeersAt, now, next)));
         next = Math.min(next, responses.nextEndAfter(now));
+        next = later(podRejectedUntil, now, later(disk.claimTerminatingUntil, now, next));
         next = later(disk.growsAt, now, later(nodeDownUntil, now, later(partitionAt, now, next)));
         return later(frozenUntil, now, later(unreadableUntil, now, later(partitionedUntil, now, next)));
     }

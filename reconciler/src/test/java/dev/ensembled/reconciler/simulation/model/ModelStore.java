@@ -166,6 +166,7 @@ public final class ModelStore implements EnsembleStore {
             case PUSH_START -> pushedSpec.stopped(false);
             case PUSH_CHROOT -> pushedSpec.withChroot();
             case PUSH_STORAGE -> pushedSpec.larger();
+            case PUSH_LOG_VOLUME -> pushedSpec.withLogVolumeInverted();
             case PUSH_PAUSE ->
                 pushedSpec.with(new RolloutControls(
                         !controls.paused(), controls.windows(), controls.approval(), controls.handOff()));

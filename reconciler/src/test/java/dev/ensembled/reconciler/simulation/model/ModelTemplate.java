@@ -1,17 +1,20 @@
 package dev.ensembled.reconciler.simulation.model;
 
+import dev.ensembled.reconciler.desired.LogVolume;
 import dev.ensembled.reconciler.observed.Revision;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * A pod template, and how a pod that is created from it behaves.
  *
  * @param version of ZooKeeper, by the spec
  * @param password the number of the super user's password that the server has: 0 is the first
+ * @param log where its server has the transaction log
  */
-public record ModelTemplate(String version, String image, String config, String heap, int password) {
-    static final ModelTemplate NONE = new ModelTemplate("", "", "", "", 0);
+public record ModelTemplate(String version, String image, String config, String heap, int password, LogVolume log) {
+    static final ModelTemplate NONE = new ModelTemplate("", "", "", "", 0, LogVolume.SHARED);
     static final String UNPULLABLE_IMAGE = "missing:1";
     static final String CONFIG_WITHOUT_PEERS = "no peers";
     static final String CONFIG_REFUSING_CLIENTS = "refuses";
@@ -25,12 +28,17 @@ public record ModelTemplate(String version, String image, String config, String 
                 spec.image(),
                 spec.config().getOrDefault("tuning", ""),
                 spec.jvm().heap(),
-                spec.credentials().rotation());
+                spec.credentials().rotation(),
+                spec.storage().log() == null ? LogVolume.SHARED : LogVolume.OWN);
+    }
+
+    public ModelTemplate with(LogVolume other) {
+        return new ModelTemplate(version, image, config, heap, password, other);
     }
 
     /** The template after an edit by another client. */
     ModelTemplate edited() {
-        return new ModelTemplate(version, "edited:1", config, heap, password);
+        return new ModelTemplate(version, "edited:1", config, heap, password, log);
     }
 
     public boolean canStart() {
@@ -68,8 +76,16 @@ public record ModelTemplate(String version, String image, String config, String 
     }
 
     Map<String, String> aspects() {
-        return Map.of(
-                "image", image + "/" + version, "config", config, "jvm", heap, "credentials", String.valueOf(password));
+        Map<String, String> aspects = Map.of(
+                "image",
+                image + "/" + version,
+                "config",
+                log == LogVolume.SHARED ? config : config + "/log volume",
+                "jvm",
+                heap,
+                "credentials",
+                String.valueOf(password));
+        return log == LogVolume.LEAVING ? LogVolume.leaving(aspects) : aspects;
     }
 
     public Revision revision() {
@@ -77,6 +93,14 @@ public record ModelTemplate(String version, String image, String config, String 
     }
 
     public String id() {
-        return version + "/" + image + "/" + config + "/" + heap + "/" + password;
+        return version + "/" + image + "/" + config + "/" + heap + "/" + password
+                + (log == LogVolume.SHARED ? "" : "/" + log);
+    }
+
+    static LogVolume logOf(String id) {
+        return Stream.of(LogVolume.values())
+                .filter(log -> id.endsWith("/" + log))
+                .findFirst()
+                .orElse(LogVolume.SHARED);
     }
 }

@@ -1,6 +1,8 @@
 package dev.ensembled.reconciler.simulation.model;
 
 import dev.ensembled.reconciler.desired.Desired;
+import dev.ensembled.reconciler.desired.LogVolume;
+import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Member.HostPort;
 import dev.ensembled.reconciler.observed.Observed;
@@ -11,12 +13,14 @@ import dev.ensembled.reconciler.observed.Revisions.Unreleased;
 import dev.ensembled.reconciler.observed.Server;
 import dev.ensembled.reconciler.observed.Server.Role;
 import dev.ensembled.reconciler.rollout.ReplicaCount;
+import dev.ensembled.reconciler.rollout.ToleratedDisruptions;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Builds the daemon's observation: objects and pods from an API snapshot, servers from their current responses. */
 public final class ObservationBuilder {
@@ -30,31 +34,44 @@ public final class ObservationBuilder {
     public Observed build(Desired desired, EnsembleStatus status, ApiSnapshot snapshot) {
         List<Member> members = members(desired, snapshot);
         int replicas = ReplicaCount.wanted(desired, members, status, snapshot.remains(), snapshot.volumes());
-        ModelTemplate wanted = ModelTemplate.of(desired.spec());
+        int maxUnavailable = Math.min(
+                desired.spec().budget().maxUnavailable(),
+                ToleratedDisruptions.of(desired, members, status, Instant.ofEpochMilli(cluster.now())));
+        boolean lags = snapshot.lags(desired, bytes(desired));
+        ModelTemplate wanted = snapshot.templateFor(ModelTemplate.of(desired.spec()));
         ModelTemplate released = snapshot.applied().orElse(wanted);
         boolean holds = !released.equals(wanted);
         Optional<Unreleased> unreleased = holds
-                ? Optional.of(
-                        Unreleased.of(wanted.aspects(), members, snapshot.objects(wanted, replicas, bytes(desired))))
+                ? Optional.of(Unreleased.of(
+                        wanted.aspects(), members, snapshot.objects(wanted, replicas, maxUnavailable, lags)))
                 : Optional.empty();
         Optional<Revision> fallback = members.stream()
                 .flatMap(member -> member.instance().stream())
                 .filter(instance -> instance.revision().equals(status.memory().sanityTestedRevision())
                         && !instance.revision().equals(released.id()))
+                .filter(instance -> keepsLogOf(instance, released))
                 .map(instance -> new Revision(instance.revision(), instance.aspects()))
                 .findFirst();
         return new Observed(
-                        snapshot.objects(released, replicas, holds ? snapshot.claimTemplateBytes() : bytes(desired)),
+                        snapshot.objects(released, replicas, maxUnavailable, lags && !holds),
                         new Revisions(snapshot.target(), unreleased, fallback),
                         members,
                         snapshot.budgets(),
-                        new Replicas(snapshot.replicas(), snapshot.applied().isPresent() ? "1" : ""),
+                        new Replicas(
+                                snapshot.replicas(),
+                                snapshot.applied().isPresent() ? "1" : "",
+                                snapshot.target().isPresent() ? snapshot.incomplete() : Set.of()),
                         snapshot.remains(),
                         snapshot.volumes(),
                         List.of(),
                         "",
                         status)
                 .withTopology(cluster.nodes.topology());
+    }
+
+    /** As on Kubernetes, a revision is not withdrawn if that would move the transaction log. */
+    private static boolean keepsLogOf(Instance instance, ModelTemplate released) {
+        return released.log() != LogVolume.LEAVING && ModelTemplate.logOf(instance.revision()) == released.log();
     }
 
     private static long bytes(Desired desired) {

@@ -1,9 +1,11 @@
 package dev.ensembled.reconciler.simulation.model;
 
+import dev.ensembled.reconciler.desired.LogVolume;
 import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Instance.Phase;
 import dev.ensembled.reconciler.observed.Instance.StartPermit;
 import dev.ensembled.reconciler.observed.Membership;
+import dev.ensembled.reconciler.simulation.check.InvariantViolation;
 import dev.ensembled.reconciler.simulation.model.Disk.Content;
 import dev.ensembled.reconciler.simulation.model.ModelMember.Mode;
 import java.util.Optional;
@@ -46,6 +48,9 @@ public final class PodLifecycle {
         if (member.exists && member.unschedulable && member.phase == Phase.PENDING) {
             schedule(member);
         }
+        if (cluster.now() == member.disk.claimTerminatingUntil) {
+            cluster.api.changed();
+        }
         if (member.drainUntil > cluster.now()) {
             drain(member);
         }
@@ -77,17 +82,26 @@ public final class PodLifecycle {
 
     private void recreate(ModelMember member) {
         member.podActionAt = ModelMember.NEVER;
-        if (!cluster.api.hasNoTemplate() && member.id <= cluster.api.replicas()) {
-            create(member, cluster.api.templateOfController());
-            cluster.api.changed();
+        if (!cluster.api.hasNoTemplate()
+                && member.id <= cluster.api.replicas()
+                && cluster.controller.canCreate(member)) {
+            createFromStatefulSet(member);
         }
     }
 
-    /** The controller has seen another template, or another number of replicas. */
+    /** Creates the pod at the revision that the controller has computed last. */
+    public void createFromStatefulSet(ModelMember member) {
+        create(member, cluster.api.templateOfController());
+        cluster.api.changed();
+    }
+
+    /** The controller has seen the newest StatefulSet, and retries whatever an error has kept it from. */
     void reconcilePods(int replicas) {
         for (ModelMember member : cluster.members) {
             if (member.id > replicas) {
-                terminate(member);
+                if (member.exists && cluster.controller.canScaleDown()) {
+                    terminate(member);
+                }
             } else if (!member.exists && member.podActionAt == ModelMember.NEVER) {
                 member.podActionAt = cluster.now();
             }
@@ -126,6 +140,11 @@ public final class PodLifecycle {
     }
 
     private void start(ModelMember member) {
+        if (member.template.log() == LogVolume.SHARED && member.disk.logIsOnOwnVolume) {
+            throw new InvariantViolation(
+                    "member " + member.id + " starts without the volume that has its transaction log");
+        }
+        member.disk.logIsOnOwnVolume = member.template.log() == LogVolume.OWN;
         member.setPhase(Phase.RUNNING);
         runStartScript(member, PERMIT_WAIT_MS);
     }
@@ -226,6 +245,7 @@ public final class PodLifecycle {
                 && member.phase == Phase.RUNNING
                 && cluster.api.evict(member).isEmpty()) {
             cluster.trace("member " + member.id + " is evicted by a drain");
+            cluster.api.drained(member);
             member.drainUntil = 0;
             terminate(member);
         }

@@ -1,6 +1,7 @@
 package dev.ensembled.reconciler.simulation.model;
 
 import dev.ensembled.reconciler.SpecSketch;
+import dev.ensembled.reconciler.desired.LogVolume;
 import dev.ensembled.reconciler.spec.model.BackupSpec;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec.DeletionPolicy;
@@ -39,7 +40,7 @@ public record PushedSpec(
 
     public static PushedSpec first(int voters, int observers, boolean backups) {
         return new PushedSpec(
-                new ModelTemplate("3.9.4", "zookeeper:1", "first", "1Gi", 0),
+                new ModelTemplate("3.9.4", "zookeeper:1", "first", "1Gi", 0, LogVolume.SHARED),
                 voters,
                 observers,
                 10,
@@ -58,28 +59,32 @@ public record PushedSpec(
     }
 
     PushedSpec version(String version) {
-        return with(
-                new ModelTemplate(version, template.image(), template.config(), template.heap(), template.password()));
+        return with(new ModelTemplate(
+                version, template.image(), template.config(), template.heap(), template.password(), template.log()));
     }
 
     PushedSpec image(String image) {
-        return with(
-                new ModelTemplate(template.version(), image, template.config(), template.heap(), template.password()));
+        return with(new ModelTemplate(
+                template.version(), image, template.config(), template.heap(), template.password(), template.log()));
     }
 
     PushedSpec config(String config) {
-        return with(
-                new ModelTemplate(template.version(), template.image(), config, template.heap(), template.password()));
+        return with(new ModelTemplate(
+                template.version(), template.image(), config, template.heap(), template.password(), template.log()));
     }
 
     PushedSpec heap(String heap) {
-        return with(
-                new ModelTemplate(template.version(), template.image(), template.config(), heap, template.password()));
+        return with(new ModelTemplate(
+                template.version(), template.image(), template.config(), heap, template.password(), template.log()));
     }
 
     PushedSpec password(int password) {
-        return with(
-                new ModelTemplate(template.version(), template.image(), template.config(), template.heap(), password));
+        return with(new ModelTemplate(
+                template.version(), template.image(), template.config(), template.heap(), password, template.log()));
+    }
+
+    PushedSpec withLogVolumeInverted() {
+        return with(template.with(template.log() == LogVolume.SHARED ? LogVolume.OWN : LogVolume.SHARED));
     }
 
     PushedSpec servers(int otherVoters, int otherObservers) {
@@ -123,6 +128,7 @@ public record PushedSpec(
                 .config(Map.of("tuning", template.config(), "admin.enableServer", "true"))
                 .heap(template.heap())
                 .storageSize(gib + "Gi")
+                .logVolume(template.log() == LogVolume.OWN)
                 .paused(controls.paused())
                 .settle(SETTLE)
                 .progressDeadline(PROGRESS_DEADLINE)

@@ -1,7 +1,9 @@
 package dev.ensembled.reconciler.simulation.mutation;
 
 import dev.ensembled.reconciler.desired.Desired;
+import dev.ensembled.reconciler.observed.Budget;
 import dev.ensembled.reconciler.observed.Observed;
+import dev.ensembled.reconciler.observed.Observed.Replicas;
 import dev.ensembled.reconciler.observed.Rejections;
 import dev.ensembled.reconciler.observed.Revisions;
 import dev.ensembled.reconciler.rollout.Decision;
@@ -29,6 +31,15 @@ final class BlockedChangeMutations {
                         (desired, observed, now) -> Situation.of(desired, observed, now)
                                 .refusal()
                                 .orElseGet(() -> Rollout.next(desired, observed, now))),
+                Mutation.ofObservation(
+                        "without creating the pods that the StatefulSet controller does not reach",
+                        (desired, observed) -> observed.withReplicas(new Replicas(
+                                observed.replicas().count(), observed.replicas().version()))),
+                Mutation.ofObservation(
+                        "without the value of the PDB as a repair",
+                        (desired, observed) -> observed.withBudgets(observed.budgets().stream()
+                                .map(Budget::withoutValue)
+                                .toList())),
                 Mutation.ofDecision("without the gates of a release", BlockedChangeMutations::releasingAtOnce),
                 Mutation.ofObservation(
                         "without the time of the push as the sign of a fix", BlockedChangeMutations::withoutTimeOfPush),

@@ -1,0 +1,64 @@
+package dev.ensembled.reconciler.simulation.check;
+
+import static dev.ensembled.reconciler.simulation.check.Invariants.require;
+
+import dev.ensembled.reconciler.observed.Membership;
+import dev.ensembled.reconciler.simulation.history.EventType;
+import dev.ensembled.reconciler.simulation.history.History;
+import dev.ensembled.reconciler.simulation.model.ModelCluster;
+import dev.ensembled.reconciler.simulation.model.ModelMember;
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.Set;
+
+/** Checks the value of the ensemble's own PDB by what it lets a drain do: rules 3 and 13. */
+public final class BudgetChecker {
+
+    /** With any other event, the PDB may be late or open on purpose: the daemon is away, a probe is wrong, or a restart may be the repair. */
+    private static final Set<EventType> PLAIN = EnumSet.of(
+            EventType.PUSH_CONFIG,
+            EventType.PUSH_IMAGE,
+            EventType.PUSH_VERSION,
+            EventType.PUSH_SERVICE,
+            EventType.PUSH_APPROVAL,
+            EventType.PUSH_WINDOWS,
+            EventType.PUSH_LOG_VOLUME,
+            EventType.REJECT_SERVICE,
+            EventType.REJECT_TEMPLATE,
+            EventType.DELETE_VOLUME,
+            EventType.DRAIN_NODE,
+            EventType.PASS_TIME);
+
+    private final ModelCluster cluster;
+    private final boolean protectsQuorum;
+
+    public BudgetChecker(ModelCluster cluster, History history) {
+        this.cluster = cluster;
+        this.protectsQuorum =
+                history.voters() >= 3 && history.events().stream().allMatch(event -> PLAIN.contains(event.type()));
+    }
+
+    /** A drain must not get to evict one of two voters while the third one is rejoining. */
+    public void afterEvent() {
+        Membership committed = cluster.log.committed();
+        for (ModelMember evicted : cluster.api.takeDrained()) {
+            require(
+                    !protectsQuorum
+                            || !committed.voters().contains(evicted.id)
+                            || committed.voters().size() > 2,
+                    "the PDB let a drain evict member " + evicted.id + ", one of the voters " + committed.voters());
+        }
+    }
+
+    /** At the end of a history: nodes can be drained again once every server is a member. */
+    public void check() {
+        Membership committed = cluster.log.committed();
+        boolean isComplete = cluster.peers.commits()
+                && cluster.members.stream()
+                        .filter(member -> member.id <= cluster.api.replicas())
+                        .allMatch(member -> member.ready && committed.has(member.id));
+        require(
+                !isComplete || !cluster.api.maxUnavailable().equals(Optional.of(0)),
+                "the PDB stays at 0, although every server is a member");
+    }
+}
