@@ -10,6 +10,7 @@ import dev.ensembled.reconciler.forecast.Forecast;
 import dev.ensembled.reconciler.observed.ObjectState;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Revision;
+import dev.ensembled.reconciler.observed.Volume;
 import dev.ensembled.reconciler.report.EnsembleEvent;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
@@ -69,7 +70,7 @@ public final class PlannedEvents implements AutoCloseable {
                         .filter(change.commit()::equals)
                         .isPresent();
         Observed observed = result.observed();
-        if (isOfCommit && isApplied(observed) && pending.remove(id, change)) {
+        if (isOfCommit && isApplied(observed) && !awaitsLogVolume(result) && pending.remove(id, change)) {
             try {
                 thread.execute(() -> publish(id, change, observed, clock.instant()));
             } catch (RejectedExecutionException e) {
@@ -86,6 +87,14 @@ public final class PlannedEvents implements AutoCloseable {
      */
     private static boolean isApplied(Observed observed) {
         return observed.target().isPresent() && observed.objects().stream().noneMatch(ObjectState::isPending);
+    }
+
+    /** The pod template gets a new log volume only when the StatefulSet is re-created. Before that, a forecast would show no restart. */
+    private static boolean awaitsLogVolume(ReconcileCycle.Result result) {
+        Observed observed = result.observed();
+        return result.ensemble().spec().storage().log() != null
+                && observed.objects().stream().anyMatch(object -> object.state() == ObjectState.State.LAGGING)
+                && observed.volumes().stream().noneMatch(Volume::isOfLog);
     }
 
     private void publish(EnsembleId id, Accepting change, Observed observed, Instant now) {
