@@ -29,8 +29,8 @@ class DnsOutageIT {
     @Test
     void noHealthyServerIsEvictedAndALostOneIsBlamedOnDns() {
         EnsembleFile file = STAGE.file("kafka", 3);
-        Ensemble ensemble = STAGE.create(file);
-        new ClusterFaults().withoutDns(() -> {
+        Ensemble ensemble = STAGE.createWithMovedLeader(file);
+        new ClusterFaults().without("dns", () -> {
             // When a change is pushed, then it waits
             Instant start = Instant.now();
             String commit = STAGE.push(file.maxClientConnections(71));

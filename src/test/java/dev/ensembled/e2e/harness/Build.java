@@ -17,9 +17,18 @@ public record Build(Path root, String image) {
     public static final Build FORMER =
             new Build(TODAY.root.resolve("target/former"), TODAY.image.replaceFirst(":[^:/]*$", ":former"));
 
-    /** The release before this one; {@code .ci/former previous} builds it. */
+    /** The second release; {@code .ci/former previous} builds it. */
     public static final Build PREVIOUS =
             new Build(TODAY.root.resolve("target/previous"), TODAY.image.replaceFirst(":[^:/]*$", ":previous"));
+
+    /** The latest release; {@code .ci/former latest} builds it. */
+    public static final Build LATEST =
+            new Build(TODAY.root.resolve("target/latest"), TODAY.image.replaceFirst(":[^:/]*$", ":released"));
+
+    /** Whether the latest release was built: for the condition of a test. */
+    public static boolean hasLatest() {
+        return Files.exists(LATEST.root.resolve("target/quarkus-app/quarkus-run.jar"));
+    }
 
     /** Whether the previous release was built: for the condition of a test. */
     public static boolean hasPrevious() {

@@ -32,7 +32,12 @@ public final class ClusterFaults {
 
     /** Drops every packet between this pod and all others. */
     public void isolate(String namespace, String pod) {
-        Command.of(script.toString(), "partition", namespace + "/" + pod).run();
+        isolate(namespace + "/" + pod);
+    }
+
+    /** Drops every packet between a node or an address and everything else. */
+    public void isolate(String target) {
+        Command.of(script.toString(), "partition", target).run();
     }
 
     /** Undoes every partition. */
@@ -89,13 +94,13 @@ public final class ClusterFaults {
         }
     }
 
-    /** Runs a scenario while the cluster has no DNS. */
-    public void withoutDns(Runnable scene) {
-        Command.of(script.toString(), "stop", "dns").run();
+    /** Runs a scenario while a component of the cluster, such as dns or apiserver, is stopped. */
+    public void without(String component, Runnable scene) {
+        Command.of(script.toString(), "stop", component).run();
         try {
             scene.run();
         } finally {
-            start("dns");
+            start(component);
         }
     }
 

@@ -87,7 +87,7 @@ public final class Ledger implements AutoCloseable {
         return writers.stream().mapToInt(w -> w.acknowledged().size()).sum();
     }
 
-    /** The acknowledged writes that each server does not have after a sync. The writers must have stopped. */
+    /** The acknowledged writes that each server does not have after a sync.  */
     public List<String> missingFrom(Collection<String> servers) {
         return servers.stream().flatMap(server -> missingFrom(server).stream()).toList();
     }
@@ -95,8 +95,9 @@ public final class Ledger implements AutoCloseable {
     private List<String> missingFrom(String server) {
         List<String> missing = new ArrayList<>();
         for (Writer writer : writers) {
+            List<Writer.Write> acknowledged = writer.acknowledged();
             Set<String> has = new HashSet<>(childrenAfterSync(server, writer.parent()));
-            writer.acknowledged().stream()
+            acknowledged.stream()
                     .map(Writer.Write::name)
                     .filter(name -> !has.contains(name))
                     .map(name -> server + writer.parent() + "/" + name)
@@ -120,6 +121,11 @@ public final class Ledger implements AutoCloseable {
             }
         });
         return children;
+    }
+
+    /** Forgets the writes that were acknowledged since this time of {@link System#nanoTime}. */
+    public void forgetSince(long nanos) {
+        writers.forEach(writer -> writer.forgetSince(nanos));
     }
 
     /** Stops the writers. */

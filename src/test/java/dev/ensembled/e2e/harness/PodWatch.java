@@ -43,7 +43,8 @@ public final class PodWatch implements AutoCloseable, ResourceEventHandler<Pod> 
     private synchronized void record(Pod pod, boolean gone) {
         boolean ours = pod.getMetadata().getOwnerReferences().stream()
                 .anyMatch(o -> o.getKind().equals("StatefulSet") && o.getName().equals(statefulSet));
-        if (ours) {
+        // A pod has no owner while its StatefulSet is being re-created.
+        if (ours || (gone && pod.getMetadata().getName().matches(statefulSet + "-[0-9]+"))) {
             events.add(PodEvent.of(Instant.now(), pod, gone));
         }
     }

@@ -67,6 +67,12 @@ public final class Stage implements BeforeAllCallback, AfterTestExecutionCallbac
         return this;
     }
 
+    /** Installs the daemon of the latest release, until {@link #upgrade}. */
+    public Stage latest() {
+        build = Build.LATEST;
+        return this;
+    }
+
     /** Leaves the daemon's page and health closed to the network, as is the default. */
     public Stage withoutAccessFromTheNetwork() {
         settings.remove(OPEN);
@@ -129,9 +135,40 @@ public final class Stage implements BeforeAllCallback, AfterTestExecutionCallbac
 
     /** Pushes the file and waits until the ensemble is bootstrapped. */
     public Ensemble create(EnsembleFile file) {
+        Ensemble ensemble = track(file);
+        awaitSettled(ensemble, push(file));
+        return ensemble;
+    }
+
+    /** Creates an ensemble, and {@linkplain #moveLeader moves its leader}. */
+    public Ensemble createWithMovedLeader(EnsembleFile file) {
+        Ensemble ensemble = create(file);
+        moveLeader(ensemble);
+        return ensemble;
+    }
+
+    /**
+     * Moves the leader away from the highest ordinal. A new ensemble elects that one, and is then restarted in the order of the ordinals, which
+     * hides the faults of any other order.
+     */
+    public void moveLeader(Ensemble ensemble) {
+        int followers = ensemble.followers().size();
+        String last = ensemble.pod(followers);
+        if (followers > 0 && ensemble.podsThatAre("leading - broadcast").contains(last)) {
+            String tested = ensemble.status("sanityTested");
+            client.pods().inNamespace(namespace).withName(last).delete();
+            await("the sanity test with the new pod")
+                    .atMost(TIMEOUT)
+                    .pollInterval(POLL_INTERVAL)
+                    .until(() -> ensemble.status("sanityTested"), now -> !now.isEmpty() && !now.equals(tested));
+            awaitSettled(ensemble, ensemble.status("source", "commit"));
+        }
+    }
+
+    /** Watches an ensemble that has not been pushed yet. */
+    public Ensemble track(EnsembleFile file) {
         Ensemble ensemble = new Ensemble(client, file);
         ensembles.add(ensemble);
-        awaitSettled(ensemble, push(file));
         return ensemble;
     }
 

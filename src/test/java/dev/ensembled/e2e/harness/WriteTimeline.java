@@ -21,8 +21,12 @@ public record WriteTimeline(long from, long to, List<List<Long>> acknowledged) {
 
     /** The longest time in which no writer had a write acknowledged. */
     public Duration longestWithoutAnyWrite() {
-        return longest(
-                acknowledged.stream().flatMap(Collection::stream).sorted().toList());
+        return longest(all());
+    }
+
+    /** The writes of all writers, in order of time. */
+    public List<Long> all() {
+        return acknowledged.stream().flatMap(Collection::stream).sorted().toList();
     }
 
     /** The longest time in which a single writer had no write acknowledged. */

@@ -60,4 +60,8 @@ final class Writer implements Runnable {
     synchronized List<Write> acknowledged() {
         return List.copyOf(acknowledged);
     }
+
+    synchronized void forgetSince(long nanos) {
+        acknowledged.removeIf(write -> write.nanos() >= nanos);
+    }
 }

@@ -1,0 +1,28 @@
+package dev.ensembled.e2e.harness;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Keeps every core of this machine busy, as other workloads on a node do. */
+public final class BusyCores {
+
+    private BusyCores() {}
+
+    public static void during(Runnable scene) {
+        List<Thread> threads = Stream.generate(() -> new Thread(BusyCores::spin, "busy-core"))
+                .limit(Runtime.getRuntime().availableProcessors())
+                .toList();
+        threads.forEach(Thread::start);
+        try {
+            scene.run();
+        } finally {
+            threads.forEach(Thread::interrupt);
+        }
+    }
+
+    private static void spin() {
+        while (!Thread.currentThread().isInterrupted()) {
+            Thread.onSpinWait();
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package dev.ensembled.e2e.walk;
+
+import dev.ensembled.e2e.walk.WalkSpec.Field;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** What a user does to an ensemble. */
+@SuppressWarnings("ImmutableEnumChecker") // The actions have no state.
+enum Change {
+    CONFIG(Field.CONNECTIONS),
+    VERSION(Field.VERSION),
+    VOTERS(Field.FIVE_VOTERS),
+    OBSERVERS(Field.OBSERVER),
+    QUORUM_TLS(Field.QUORUM_TLS),
+    CLIENT_TLS(Field.CLIENT_TLS),
+    USERS(Field.USERS),
+    PASSWORD_ROTATION(Field.ROTATION),
+    LOG_VOLUME(Field.LOG_VOLUME),
+    GROWTH(Field.GROWTH),
+    STORAGE_CLASS(Field.NETWORK_STORAGE),
+    CERTIFICATES(Subject::renewCertificates),
+    REFUSED_DOWNGRADE(Subject::pushRefusedDowngrade),
+    STOP_AND_START(Subject::stopAndStart),
+    BACKUP(Subject::backUp),
+    ROLLBACK(Subject::rollBack);
+
+    private final Optional<Field> field;
+    private final Consumer<Subject> action;
+
+    /** A change that is one push. */
+    Change(Field field) {
+        this.field = Optional.of(field);
+        this.action = subject -> subject.push(subject.spec().next(field));
+    }
+
+    Change(Consumer<Subject> action) {
+        this.field = Optional.empty();
+        this.action = action;
+    }
+
+    void make(Subject subject) {
+        action.accept(subject);
+    }
+
+    boolean appliesTo(Subject subject) {
+        WalkSpec spec = subject.spec();
+        return switch (this) {
+            case LOG_VOLUME -> !subject.isAdopted();
+            case CERTIFICATES -> spec.has(Field.QUORUM_TLS) || spec.has(Field.CLIENT_TLS);
+            case REFUSED_DOWNGRADE -> spec.version().startsWith("3.9");
+            case ROLLBACK -> subject.hasBackup();
+            default -> true;
+        };
+    }
+
+    boolean isOnePush() {
+        return field.isPresent();
+    }
+
+    /** The rotation number only goes up, and the revert of a growth is a migration. */
+    boolean canBeReverted() {
+        return isOnePush() && this != PASSWORD_ROTATION && this != GROWTH;
+    }
+
+    boolean isRequestedOutage() {
+        return this == STOP_AND_START || this == ROLLBACK;
+    }
+}

@@ -1,0 +1,88 @@
+package dev.ensembled.e2e.walk;
+
+import static org.awaitility.Awaitility.await;
+
+import dev.ensembled.e2e.harness.Ensemble;
+import dev.ensembled.e2e.harness.Figures;
+import dev.ensembled.e2e.harness.Ledger;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiPredicate;
+
+/** The writers and the lock holders of one ensemble, which stay connected for the whole walk, and what they have seen. */
+final class Clients implements AutoCloseable {
+
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+    private final Ledger ledger;
+    private final LockHolders locks;
+    private final Instant since;
+
+    Clients(String address) {
+        ledger = Ledger.open(address, Duration.ofMillis(400));
+        locks = new LockHolders(address);
+        since = Instant.now();
+    }
+
+    /** A backup that began later has the znodes below which the writers write. */
+    Instant since() {
+        return since;
+    }
+
+    /** Gives up the writes that a rollback to the backup of this time discards. */
+    void forgetWritesSince(Instant backup) {
+        ledger.forgetSince(nanos(backup));
+    }
+
+    /** Returns lost writes and shared locks, once the clients have shown that they work again. */
+    List<String> inconsistencies(Ensemble ensemble) {
+        int writes = ledger.size();
+        int acquisitions = locks.acquisitions();
+        await("the clients of " + ensemble.name() + " write and lock again")
+                .atMost(TIMEOUT)
+                .until(() -> ledger.size() > writes && locks.acquisitions() > acquisitions);
+        // A rebalancing may restart a server while it is being read.
+        List<String> missing = await("every server is read")
+                .atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> ledger.missingFrom(ensemble.pods().addresses().values()), read -> true);
+        List<String> found = new ArrayList<>();
+        if (!missing.isEmpty()) {
+            found.add(missing.size() + " acknowledged writes are missing, first " + missing.get(0));
+        }
+        locks.takeOverlaps().forEach(time -> found.add("two clients held the lock at " + time));
+        return found;
+    }
+
+    Duration longestPauseSince(Instant start) {
+        return ledger.between(nanos(start), System.nanoTime()).longestWithoutAnyWrite();
+    }
+
+    /** Returns the long pauses in all writes that this test, which gets their beginning and their end, does not explain. */
+    List<String> pausesSince(Instant start, BiPredicate<Instant, Instant> isExplained) {
+        List<String> found = new ArrayList<>();
+        Instant from = start;
+        for (long write : ledger.between(nanos(start), System.nanoTime()).all()) {
+            Instant to = Instant.now().minusNanos(System.nanoTime() - write);
+            Duration pause = Duration.between(from, to);
+            if (pause.compareTo(LONGEST_PAUSE) > 0 && !isExplained.test(from, to)) {
+                found.add("no write for " + Figures.seconds(pause) + " from " + from);
+            }
+            from = to;
+        }
+        return found;
+    }
+
+    private static long nanos(Instant time) {
+        return System.nanoTime() - Duration.between(time, Instant.now()).toNanos();
+    }
+
+    @Override
+    public void close() {
+        ledger.close();
+        locks.close();
+    }
+}

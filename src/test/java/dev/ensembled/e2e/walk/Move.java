@@ -1,0 +1,59 @@
+package dev.ensembled.e2e.walk;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/**
+ * What happens to one ensemble in one round.
+ *
+ * @param second a change that is pushed in mid-rollout
+ * @param reverted whether the change is reverted in mid-rollout
+ * @param delay from the change to the second push or the revert
+ */
+record Move(Subject subject, Change change, Optional<Change> second, boolean reverted, Duration delay) {
+
+    static Move draw(Subject subject, RandomGenerator random) {
+        Change change = pick(random, candidate -> candidate.appliesTo(subject));
+        int twist = random.nextInt(6);
+        Optional<Change> second = twist == 0 && change.isOnePush()
+                ? Optional.of(pick(
+                        random,
+                        candidate -> candidate.isOnePush() && candidate != change && candidate.appliesTo(subject)))
+                : Optional.empty();
+        return new Move(
+                subject,
+                change,
+                second,
+                twist == 1 && change.canBeReverted(),
+                Duration.ofMillis(random.nextLong(3_000, 25_000)));
+    }
+
+    private static Change pick(RandomGenerator random, Predicate<Change> isPossible) {
+        List<Change> possible = Stream.of(Change.values()).filter(isPossible).toList();
+        return possible.get(random.nextInt(possible.size()));
+    }
+
+    boolean includes(Change other) {
+        return change == other || second.equals(Optional.of(other));
+    }
+
+    void make() {
+        WalkSpec before = subject.spec();
+        change.make(subject);
+        if (reverted || second.isPresent()) {
+            Strike.sleep(delay);
+            second.ifPresentOrElse(next -> next.make(subject), () -> subject.push(before));
+        }
+    }
+
+    @Override
+    public String toString() {
+        String then = " after " + delay.toSeconds() + " s";
+        return subject.name() + " " + change
+                + second.map(next -> ", " + next + then).orElse(reverted ? ", reverted" + then : "");
+    }
+}

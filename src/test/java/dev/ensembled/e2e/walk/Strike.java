@@ -1,0 +1,186 @@
+package dev.ensembled.e2e.walk;
+
+import static org.awaitility.Awaitility.await;
+
+import dev.ensembled.e2e.harness.BusyCores;
+import dev.ensembled.e2e.harness.ClusterFaults;
+import dev.ensembled.e2e.harness.PodEvent;
+import dev.ensembled.e2e.harness.Stage;
+import dev.ensembled.e2e.harness.TestCluster;
+import io.fabric8.kubernetes.client.readiness.Readiness;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+
+/** One fault from its beginning to its end, and which pauses in writes it explains. */
+final class Strike {
+
+    private static final List<String> NODES = List.of("node-1", "node-2", "node-3");
+
+    /** Followers wait for a silent leader for {@code syncLimit}, 10 s; then the election gets the usual 5 s. */
+    private static final Duration FAILOVER = Duration.ofSeconds(15);
+
+    /** After a power cut, a kubelet takes up to 35 s to start its containers, and then all servers of both ensembles share the cores. */
+    private static final Duration RECOVERY = Duration.ofSeconds(90);
+
+    private final Stage stage;
+    private final Journal journal;
+    private final List<Subject> subjects;
+    private final RandomGenerator random;
+    private final Duration duration;
+    private final ClusterFaults faults = new ClusterFaults();
+
+    /** The pods whose servers the fault took away. */
+    private final Set<String> struck = new TreeSet<>();
+
+    private Instant began = Instant.MAX;
+    private Instant ended = Instant.MAX;
+
+    Strike(Stage stage, Journal journal, List<Subject> subjects, RandomGenerator random, Duration duration) {
+        this.stage = stage;
+        this.journal = journal;
+        this.subjects = subjects;
+        this.random = random;
+        this.duration = duration;
+    }
+
+    /** Returns when the fault has ended, and the nodes and the daemon are back. */
+    void run(Fault fault) {
+        String node = NODES.get(random.nextInt(NODES.size()));
+        began = Instant.now();
+        journal.add(fault + " begins" + (fault.name().startsWith("NODE_") ? " on " + node : ""));
+        switch (fault) {
+            case NODE_OFF -> powerOff(List.of(node), this::last);
+            case NODE_CUT_OFF -> cutOff(List.of(strikeNode(node)));
+            case NODE_FROZEN -> faults.whileFrozen(strikeNode(node), this::last);
+            case NODE_DRAINED -> drain(node);
+            case NODE_DELETED ->
+                powerOff(List.of(node), () -> {
+                    stage.client().nodes().withName(node).delete();
+                    last();
+                });
+            case DISK_LOST -> subjects.forEach(subject -> struck.add(subject.loseDisk(random)));
+            case LEADER_CUT_OFF -> cutOffLeaders();
+            case ALL_PODS_DELETED -> deleteAllPods();
+            case POWER_CUT -> powerOff(NODES, this::last);
+            case API_SERVER_DOWN -> faults.without("apiserver", this::last);
+            case DNS_DOWN -> faults.without("dns", this::last);
+            case DAEMON_DOWN -> stage.daemon().whileStopped(this::last);
+            case BUSY_CPUS -> BusyCores.during(this::last);
+        }
+        ended = Instant.now();
+        journal.add(fault + " has ended" + (struck.isEmpty() ? "" : "; it took away " + struck));
+        await("all nodes are ready")
+                .atMost(Duration.ofMinutes(3))
+                .ignoreExceptions()
+                .until(() -> NODES.stream()
+                        .allMatch(name -> Readiness.isNodeReady(
+                                stage.client().nodes().withName(name).get())));
+        stage.daemon().awaitReady();
+    }
+
+    /**
+     * Whether this fault explains that no write was acknowledged between two times. If the other voters were a quorum, it explains one
+     * failover. Otherwise it explains a pause until the servers have had time to return.
+     */
+    boolean explains(Subject subject, Instant from, Instant to) {
+        Set<String> away = new TreeSet<>(struck);
+        away.removeIf(pod -> !pod.startsWith(subject.name() + "-"));
+        if (away.isEmpty() || to.isBefore(began)) {
+            return false;
+        }
+        away.addAll(subject.podsRestartedBetween(began.minus(FAILOVER), to));
+        Instant latest = subject.toleratesLossOf(away) ? began.plus(FAILOVER) : ended.plus(RECOVERY);
+        return !to.isAfter(latest);
+    }
+
+    private void last() {
+        sleep(duration);
+    }
+
+    static void sleep(Duration time) {
+        try {
+            Thread.sleep(time.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("the walk was interrupted", e);
+        }
+    }
+
+    private List<PodEvent> pods() {
+        return subjects.stream()
+                .flatMap(subject -> subject.ensemble().pods().now().values().stream())
+                .toList();
+    }
+
+    private String strikeNode(String node) {
+        pods().stream()
+                .filter(pod -> pod.node().equals(node))
+                .map(PodEvent::pod)
+                .forEach(struck::add);
+        return node;
+    }
+
+    private void powerOff(List<String> nodes, Runnable meanwhile) {
+        try {
+            nodes.forEach(node -> faults.stopNode(strikeNode(node)));
+            meanwhile.run();
+        } finally {
+            nodes.parallelStream().forEach(faults::startNode);
+        }
+    }
+
+    private void cutOff(Collection<String> targets) {
+        try {
+            targets.forEach(faults::isolate);
+            last();
+        } finally {
+            faults.heal();
+        }
+    }
+
+    private void cutOffLeaders() {
+        List<String> leaders = subjects.stream()
+                .flatMap(subject -> subject.ensemble().podsThatAre("leading - broadcast").stream())
+                .toList();
+        struck.addAll(leaders);
+        cutOff(pods().stream()
+                .filter(pod -> leaders.contains(pod.pod()) && !pod.address().isEmpty())
+                .map(PodEvent::address)
+                .toList());
+    }
+
+    private void deleteAllPods() {
+        for (PodEvent pod : pods()) {
+            struck.add(pod.pod());
+            stage.client()
+                    .pods()
+                    .inNamespace(stage.namespace())
+                    .withName(pod.pod())
+                    .delete();
+        }
+    }
+
+    /** The PDBs protect the ensembles, so a drain explains no pause. It may not finish in time, as when a backup runs. */
+    private void drain(String node) {
+        Process drain = TestCluster.kubectl(
+                        "drain",
+                        node,
+                        "--ignore-daemonsets",
+                        "--delete-emptydir-data",
+                        "--force",
+                        "--timeout=" + duration.toSeconds() + "s")
+                .start();
+        try {
+            last();
+        } finally {
+            drain.descendants().forEach(ProcessHandle::destroy);
+            drain.destroy();
+            TestCluster.kubectl("uncordon", node).run();
+        }
+    }
+}

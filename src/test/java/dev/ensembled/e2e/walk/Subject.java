@@ -1,0 +1,307 @@
+package dev.ensembled.e2e.walk;
+
+import static org.awaitility.Awaitility.await;
+
+import dev.ensembled.common.certificate.TestAuthority;
+import dev.ensembled.e2e.harness.Backups;
+import dev.ensembled.e2e.harness.Ensemble;
+import dev.ensembled.e2e.harness.EnsembleFile;
+import dev.ensembled.e2e.harness.ExistingEnsemble;
+import dev.ensembled.e2e.harness.Figures;
+import dev.ensembled.e2e.harness.PodHistory;
+import dev.ensembled.e2e.harness.Stage;
+import dev.ensembled.e2e.walk.WalkSpec.Field;
+import dev.ensembled.reconciler.spec.model.Requests;
+import dev.ensembled.reconciler.spec.model.RollbackRequest;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.random.RandomGenerator;
+import org.awaitility.core.ConditionTimeoutException;
+
+/** One ensemble of the walk: what a user does to it, and what must hold after each round. */
+final class Subject implements AutoCloseable {
+
+    /** A change may take several rolling restarts, and a failed backup is retried after a minute. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("walk.timeout", 600));
+
+    /** The label that numbers the pushes. The commit in the status does not, since a fetch may skip commits. */
+    private static final String PUSH = "example.com/push";
+
+    private final Stage stage;
+    private final Journal journal;
+    private final EnsembleFile base;
+    private final Ensemble ensemble;
+    private final TestAuthority authority = new TestAuthority("walk");
+    private Clients clients;
+    private WalkSpec spec;
+    private int pushes;
+    private int votersBefore;
+    private Optional<Instant> rolledBackTo = Optional.empty();
+
+    private Subject(Stage stage, Journal journal, EnsembleFile base, WalkSpec spec) {
+        this.stage = stage;
+        this.journal = journal;
+        this.base = base;
+        this.ensemble = stage.track(base);
+        this.votersBefore = spec.voters();
+        stage.secret(name() + "-users", Map.of("application", "secret"));
+        issueCertificates("");
+        push(spec);
+        awaitReady();
+    }
+
+    static Subject create(Stage stage, Journal journal, String name, WalkSpec spec) {
+        Subject subject = new Subject(stage, journal, stage.file(name, 3), spec);
+        return subject.withClients(subject.ensemble.clientAddress());
+    }
+
+    static Subject restore(Stage stage, Journal journal, String name, WalkSpec spec, Subject source) {
+        EnsembleFile file =
+                stage.file(name, 3).with("restore: {ensemble: " + stage.namespace() + "/" + source.name() + "}");
+        Subject subject = new Subject(stage, journal, file, spec.with(Field.VERSION, source.spec.get(Field.VERSION)));
+        return subject.withClients(subject.ensemble.clientAddress());
+    }
+
+    /** The adopted servers have local volumes, no log volume and no TLS. */
+    static Subject adopt(Stage stage, Journal journal, WalkSpec spec) {
+        try (ExistingEnsemble existing = new ExistingEnsemble(stage.client(), stage.namespace(), "tutorial")) {
+            String adopt = existing.file(existing.describe().out()).spec().get("adopt");
+            WalkSpec asFound = spec.with(Field.NETWORK_STORAGE, 0)
+                    .with(Field.LOG_VOLUME, 0)
+                    .with(Field.QUORUM_TLS, 0);
+            return new Subject(stage, journal, stage.file(existing.name(), 3).with("adopt: " + adopt), asFound)
+                    .withClients(existing.address("zk-cs"));
+        }
+    }
+
+    private Subject withClients(String address) {
+        clients = new Clients(address);
+        return this;
+    }
+
+    String name() {
+        return base.name();
+    }
+
+    Ensemble ensemble() {
+        return ensemble;
+    }
+
+    WalkSpec spec() {
+        return spec;
+    }
+
+    boolean isAdopted() {
+        return base.spec().containsKey("adopt");
+    }
+
+    void push(WalkSpec next) {
+        spec = next;
+        push(next.applyTo(base));
+    }
+
+    private void push(EnsembleFile file) {
+        pushes++;
+        journal.add(name() + ": push " + pushes + ", " + spec.values());
+        // Both ensembles use one clone.
+        synchronized (stage) {
+            stage.pushWithoutHint(file.with("service: {labels: {" + PUSH + ": '" + pushes + "'}}"));
+        }
+        try {
+            stage.daemon().hint();
+        } catch (RuntimeException e) {
+            journal.add(name() + ": the daemon is away, and will find the push by polling");
+        }
+    }
+
+    /** A second CA restarts the servers. The push makes the daemon read the Secrets at once. */
+    void renewCertificates() {
+        issueCertificates(new TestAuthority("next").pem());
+        push(spec.next(Field.CONNECTIONS));
+    }
+
+    private void issueCertificates(String otherAuthority) {
+        for (String use : List.of("quorum", "client")) {
+            Map<String, String> secret = new TreeMap<>(authority.issue());
+            secret.merge("ca.crt", otherAuthority, String::concat);
+            retry(() -> stage.secret(name() + "-" + use + "-tls", secret));
+        }
+    }
+
+    /** The spec stays refused for long enough that the fault has to be repaired beside it. */
+    void pushRefusedDowngrade() {
+        push(spec.applyTo(base).with("version: 3.8.6").with("allow: {}"));
+        until(
+                "is refused",
+                () -> isAtLastPush() && ensemble.condition("ChangeRejected").equals("True"));
+        Strike.sleep(Duration.ofSeconds(30));
+        push(spec);
+    }
+
+    void stopAndStart() {
+        push(spec.next(Field.STOPPED));
+        until("stops", () -> isAtLastPush() && ensemble.reason("Ready").equals("Stopped"));
+        push(spec.next(Field.STOPPED));
+    }
+
+    void backUp() {
+        Instant asked = Instant.now().truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
+        Strike.sleep(Duration.between(Instant.now(), asked));
+        if (spec.has(Field.BACKUP)) {
+            annotate(Requests.BACK_UP, asked.toString());
+        } else {
+            push(spec.next(Field.BACKUP));
+        }
+        until(
+                "has a new backup",
+                () -> newestBackup().filter(time -> !time.isBefore(asked)).isPresent());
+    }
+
+    boolean hasBackup() {
+        return newestBackup().filter(clients.since()::isBefore).isPresent();
+    }
+
+    private Optional<Instant> newestBackup() {
+        return new Backups(stage, ensemble).times().stream().map(Instant::parse).max(Instant::compareTo);
+    }
+
+    /** A fault may cancel the rollback; then no write may be lost. */
+    void rollBack() {
+        Instant backup = newestBackup().orElseThrow();
+        String request = new RollbackRequest(backup, ensemble.status("sanityTested"), Instant.now()).value();
+        annotate(Requests.RESTORE, request);
+        until(
+                "ends its rollback",
+                () -> ensemble.status("memory", "rollback", "request").equals(request)
+                        && !(ensemble.status("memory", "rollback", "done")
+                                        + ensemble.status("memory", "rollback", "failure"))
+                                .isEmpty());
+        String failure = await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> ensemble.status("memory", "rollback", "failure"), read -> true);
+        journal.add(name() + ": the rollback " + (failure.isEmpty() ? "is done" : "was cancelled: " + failure));
+        rolledBackTo = Optional.of(backup).filter(time -> failure.isEmpty());
+    }
+
+    private void annotate(String key, String value) {
+        retry(() -> ensemble.resourceHandle()
+                .patch(
+                        PatchContext.of(PatchType.JSON_MERGE),
+                        "{\"metadata\": {\"annotations\": {\"ensembled.dev/%s\": \"%s\"}}}".formatted(key, value)));
+    }
+
+    /** Deletes the PVCs and the pod of one of the first three members, and returns the pod's name. */
+    String loseDisk(RandomGenerator random) {
+        String pod = ensemble.pod(random.nextInt(3));
+        List<PersistentVolumeClaim> claims = stage.client()
+                .persistentVolumeClaims()
+                .inNamespace(stage.namespace())
+                .list()
+                .getItems();
+        claims.stream()
+                .filter(claim -> claim.getMetadata().getName().endsWith("-" + pod))
+                .forEach(claim -> stage.client().resource(claim).delete());
+        stage.client().pods().inNamespace(stage.namespace()).withName(pod).delete();
+        return pod;
+    }
+
+    void awaitReady() {
+        until(
+                "is Ready",
+                () -> isAtLastPush()
+                        && ensemble.condition("Ready").equals("True")
+                        && ensemble.servesAtNewestRevision()
+                        && ensemble.followers().size() == spec.voters() - 1
+                        && ensemble.everyServerRuns(spec.version()));
+    }
+
+    private boolean isAtLastPush() {
+        GenericKubernetesResource resource = ensemble.resource();
+        return Integer.toString(pushes).equals(resource.get("spec", "service", "labels", PUSH))
+                && resource.getMetadata()
+                        .getGeneration()
+                        .toString()
+                        .equals(String.valueOf(resource.<Object>get("status", "observedGeneration")));
+    }
+
+    /** Returns what is wrong after a round: lost writes, a shared lock, a pause that the fault does not explain, or leftover objects. */
+    List<String> check(Instant start, Move move, Strike strike) {
+        rolledBackTo.ifPresent(clients::forgetWritesSince);
+        rolledBackTo = Optional.empty();
+        List<String> found = new ArrayList<>(clients.inconsistencies(ensemble));
+        if (!move.change().isRequestedOutage()) {
+            found.addAll(clients.pausesSince(start, (from, to) -> strike.explains(this, from, to)));
+            journal.add(name() + ": longest pause " + Figures.seconds(clients.longestPauseSince(start)) + "; member "
+                    + ensemble.status("leader") + " leads");
+        }
+        Leftovers leftovers = new Leftovers(stage, name(), spec);
+        leftovers.deleteEmptiedLogVolumes();
+        try {
+            await().atMost(Duration.ofMinutes(2))
+                    .pollInterval(Duration.ofMillis(500))
+                    .until(leftovers::find, List::isEmpty);
+        } catch (ConditionTimeoutException e) {
+            found.add("left over: " + leftovers.find());
+        }
+        votersBefore = spec.voters();
+        return found.stream().map(finding -> name() + ": " + finding).toList();
+    }
+
+    /** The pods that were away for a restart at some time between these two. */
+    List<String> podsRestartedBetween(Instant from, Instant to) {
+        PodHistory history = ensemble.pods().since(from.minus(Duration.ofMinutes(1)));
+        return history.takedowns().stream()
+                .filter(takedown -> takedown.at().isBefore(to))
+                .filter(takedown -> history.away(takedown)
+                        .map(away -> takedown.at().plus(away).isAfter(from))
+                        .orElse(true))
+                .map(PodHistory.Takedown::pod)
+                .toList();
+    }
+
+    /** Whether the other voters are a quorum in each membership that the ensemble may have had in this round. */
+    boolean toleratesLossOf(Set<String> pods) {
+        int most = Math.max(votersBefore, spec.voters());
+        long lost = pods.stream()
+                .filter(pod -> Integer.parseInt(pod.substring(name().length() + 1)) < most)
+                .count();
+        return lost <= Math.min(votersBefore, spec.voters()) / 2;
+    }
+
+    /** The API server may be down meanwhile. */
+    private void retry(Runnable call) {
+        until("gets a request", () -> {
+            call.run();
+            return true;
+        });
+    }
+
+    private void until(String what, Callable<Boolean> condition) {
+        try {
+            await().atMost(TIMEOUT)
+                    .pollInterval(Duration.ofMillis(700))
+                    .ignoreExceptions()
+                    .until(condition);
+        } catch (ConditionTimeoutException e) {
+            throw new AssertionError(
+                    "Expected that " + name() + " " + what + "; its status: " + ensemble.wholeStatus(), e);
+        }
+    }
+
+    @Override
+    public void close() {
+        clients.close();
+    }
+}
