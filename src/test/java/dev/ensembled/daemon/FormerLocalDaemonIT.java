@@ -7,28 +7,42 @@ import dev.ensembled.e2e.harness.Ledger;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Today's {@code ensembled local} takes over the directory and the servers of a former one, and gives them back. */
-@EnabledIf(
-        value = "dev.ensembled.e2e.harness.Build#hasFormer",
-        disabledReason = "the former version is not in target/former: .ci/former builds it from the history")
 class FormerLocalDaemonIT {
     private static final String FILE = "ensembles/production/zookeeper.yaml";
 
     @TempDir
-    static Path dir;
+    Path dir;
 
     @Test
+    @EnabledIf(
+            value = "dev.ensembled.e2e.harness.Build#hasLatest",
+            disabledReason = "the latest release is not in target/latest: .ci/former latest builds it from the history")
+    void todaysDaemonContinuesTheRollOfTheLatestReleaseAndTheOtherWayRound() throws Exception {
+        takeTurnsWith(Build.LATEST);
+    }
+
+    @Test
+    @Tag("long")
+    @EnabledIf(
+            value = "dev.ensembled.e2e.harness.Build#hasFormer",
+            disabledReason = "the former version is not in target/former: .ci/former builds it from the history")
     void todaysDaemonContinuesTheRollOfTheFormerOneAndTheOtherWayRound() throws Exception {
-        LocalDaemon daemon = LocalDaemon.start(Build.FORMER.root(), dir);
+        takeTurnsWith(Build.FORMER);
+    }
+
+    private void takeTurnsWith(Build release) throws Exception {
+        LocalDaemon daemon = LocalDaemon.start(release.root(), dir);
         try {
             daemon.awaitWell("zookeeper/production", "zookeeper/dev");
             try (Ledger ledger = Ledger.open(daemon.connectString("production"))) {
                 daemon = replacedInARoll(daemon, Build.TODAY, 71);
-                daemon = replacedInARoll(daemon, Build.FORMER, 72);
+                daemon = replacedInARoll(daemon, release, 72);
                 ledger.stop();
                 List<String> servers = daemon.members("production").values().stream()
                         .map(LocalDaemon.Member::clientAddress)
@@ -46,10 +60,10 @@ class FormerLocalDaemonIT {
         }
     }
 
-    /** Kills the daemon when it has restarted one server for a change, and returns the other one when that has restarted the rest. */
-    private static LocalDaemon replacedInARoll(LocalDaemon daemon, Build by, int connections) throws Exception {
+    /** Kills the daemon when it has restarted one server for a change, and returns the other one when that has restarted them all for its own zoo.cfg. */
+    private LocalDaemon replacedInARoll(LocalDaemon daemon, Build by, int connections) throws Exception {
         Map<Integer, LocalDaemon.Member> before = daemon.members("production");
-        LocalDaemon.Member dev = daemon.members("dev").get(1);
+
         daemon.push(FILE, text -> text.replaceFirst("maxClientCnxns: \\d+", "maxClientCnxns: " + connections)
                 .replace("settle: 5s", "settle: 1s"));
         LocalDaemon.eventually("a server was restarted", () -> restarted(before, daemon) == 1);
@@ -58,17 +72,11 @@ class FormerLocalDaemonIT {
 
         LocalDaemon next = LocalDaemon.start(by.root(), dir);
 
-        LocalDaemon.eventually("all servers were restarted", () -> restarted(before, next) == before.size());
+        LocalDaemon.eventually("all servers were restarted", () -> restarted(first, next) == before.size());
         next.awaitWell("zookeeper/production", "zookeeper/dev");
-        next.members("production").forEach((id, member) -> {
-            if (first.get(id).pid() != before.get(id).pid()) {
-                assertThat(member.pid())
-                        .as("not restarted twice")
-                        .isEqualTo(first.get(id).pid());
-            }
-            assertThat(Clients.configuration(member.clientAddress())).contains("maxClientCnxns=" + connections);
-        });
-        assertThat(next.members("dev").get(1).pid()).isEqualTo(dev.pid());
+        assertThat(next.members("production").values())
+                .allSatisfy(member -> assertThat(Clients.configuration(member.clientAddress()))
+                        .contains("maxClientCnxns=" + connections));
         return next;
     }
 

@@ -11,11 +11,13 @@ import dev.ensembled.e2e.harness.RollUnderLoad;
 import dev.ensembled.e2e.harness.Stage;
 import java.time.Instant;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Today's daemon takes over the ensembles of a former one, as people upgrade it: in parts, and at any moment. */
+@Tag("long")
 @EnabledIf(
         value = "dev.ensembled.e2e.harness.Build#hasFormer",
         disabledReason = "the former version is not in target/former: .ci/former builds it from the history")
