@@ -1,54 +1,143 @@
 package dev.ensembled.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import dev.ensembled.e2e.harness.BusyCores;
 import dev.ensembled.e2e.harness.Ensemble;
 import dev.ensembled.e2e.harness.EnsembleFile;
 import dev.ensembled.e2e.harness.ExistingEnsemble;
 import dev.ensembled.e2e.harness.Figures;
+import dev.ensembled.e2e.harness.Ledger;
+import dev.ensembled.e2e.harness.PodEvent;
 import dev.ensembled.e2e.harness.PodWatch;
 import dev.ensembled.e2e.harness.Report;
 import dev.ensembled.e2e.harness.RollFigures;
 import dev.ensembled.e2e.harness.RollUnderLoad;
+import dev.ensembled.e2e.harness.ServerWords;
 import dev.ensembled.e2e.harness.Stage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Rolls three servers under four writers, alternately by ensembled with its default settings and by the rolling update of a well-tuned
- * StatefulSet. docs/performance.md has the command and the results. It asserts only that nothing is lost, never a duration.
+ * Restarts three servers under four writers: those of ensembled with its default settings, and those of a well-tuned StatefulSet with
+ * ZooKeeper's. docs/performance.md has the command and the results. It asserts only that nothing is lost, never a duration.
  */
 @Isolated("measures")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RollBenchmark {
     private static final int RUNS = Integer.getInteger("roll.runs", 5);
+    private static final int LEADER_RESTARTS = Integer.getInteger("roll.leaderRestarts", 50);
+    private static final Duration LONG_PAUSE = Duration.ofSeconds(5);
 
     @RegisterExtension
     static final Stage STAGE = new Stage("roll-benchmark");
 
+    private static EnsembleFile file;
+    private static Ensemble managed;
+    private static ExistingEnsemble plain;
+
+    @BeforeAll
+    static void create() {
+        file = STAGE.file("managed", 3).with("jvm: {}").with("rollout: {}");
+        managed = STAGE.create(file);
+        plain = new ExistingEnsemble(STAGE.client(), STAGE.namespace(), "tuned");
+    }
+
+    @AfterAll
+    static void close() {
+        plain.close();
+    }
+
     @Test
+    @Order(1)
     void ensembledAndAPlainStatefulSetRollAlternately() {
-        EnsembleFile file = STAGE.file("managed", 3).with("jvm: {}").with("rollout: {}");
-        Ensemble managed = STAGE.create(file);
         List<RollFigures> ours = new ArrayList<>();
         List<RollFigures> theirs = new ArrayList<>();
-        try (ExistingEnsemble plain = new ExistingEnsemble(STAGE.client(), STAGE.namespace(), "tuned")) {
-            for (int run = 0; run < RUNS; run++) {
-                EnsembleFile changed = file.maxClientConnections(100 + run);
-                ours.add(roll(
-                        managed.pods(),
-                        managed.clientAddress(),
-                        () -> STAGE.awaitSettled(managed, STAGE.push(changed))));
-                theirs.add(roll(plain.pods(), plain.address("plain"), plain::rollByKubernetes));
-            }
+        for (int run = 0; run < RUNS; run++) {
+            EnsembleFile changed = file.maxClientConnections(100 + run);
+            ours.add(roll(
+                    managed.pods(), managed.clientAddress(), () -> STAGE.awaitSettled(managed, STAGE.push(changed))));
+            theirs.add(roll(plain.pods(), plain.address("plain"), plain::rollByKubernetes));
         }
         report("ensembled", ours);
         report("StatefulSet", theirs);
+    }
+
+    /** Both ensembles are restarted at the same time, so they see the same load. */
+    @Test
+    @Order(2)
+    void leadersRestartWhileAllCoresAreBusy() {
+        BusyCores.during(() -> {
+            CompletableFuture<String> theirs = CompletableFuture.supplyAsync(
+                    () -> restartLeaders("StatefulSet", plain.pods(), plain.address("plain")));
+            String ours = restartLeaders("ensembled", managed.pods(), managed.clientAddress());
+            Report.add(
+                    "Pauses in all writes at " + LEADER_RESTARTS + " restarts of the leader, with all cores busy",
+                    List.of("| | median | worst | over 5 s |", "|---|---|---|---|", ours, theirs.join()));
+        });
+    }
+
+    /** Returns a row of the report. */
+    private static String restartLeaders(String title, PodWatch pods, String address) {
+        List<Duration> pauses = new ArrayList<>();
+        try (Ledger ledger = Ledger.open(address, Duration.ofMillis(100))) {
+            for (int restart = 0; restart < LEADER_RESTARTS; restart++) {
+                PodEvent leader = awaitLeader(pods, "");
+                long from = System.nanoTime();
+                STAGE.client()
+                        .pods()
+                        .inNamespace(STAGE.namespace())
+                        .withName(leader.pod())
+                        .delete();
+                awaitLeader(pods, leader.uid());
+                pauses.add(ledger.between(from, System.nanoTime()).longestWithoutAnyWrite());
+            }
+            assertThat(ledger.missingFrom(pods.addresses().values())).isEmpty();
+        }
+        return "| %s | %s | %s | %d |"
+                .formatted(
+                        title,
+                        Figures.seconds(median(pauses.stream())),
+                        Figures.seconds(worst(pauses.stream())),
+                        pauses.stream()
+                                .filter(pause -> pause.compareTo(LONG_PAUSE) > 0)
+                                .count());
+    }
+
+    /** Waits until three pods are ready, without the pod of this UID, and returns the leader's. */
+    private static PodEvent awaitLeader(PodWatch pods, String gone) {
+        return await("three servers serve")
+                .atMost(Duration.ofMinutes(4))
+                .pollInterval(Duration.ofMillis(300))
+                .until(
+                        () -> {
+                            List<PodEvent> ready = pods.now().values().stream()
+                                    .filter(pod -> pod.ready() && !pod.uid().equals(gone))
+                                    .toList();
+                            return ready.stream()
+                                    .filter(pod -> ready.size() == 3
+                                            && ServerWords.peerState(pod.address())
+                                                    .equals(Optional.of("leading - broadcast")))
+                                    .findFirst();
+                        },
+                        Optional::isPresent)
+                .orElseThrow();
     }
 
     private static RollFigures roll(PodWatch pods, String address, Runnable roll) {
@@ -67,14 +156,8 @@ class RollBenchmark {
         for (int run = 0; run < rolls.size(); run++) {
             lines.add(rolls.get(run).row("run " + (run + 1)));
         }
-        lines.add("| median | %d | %s | %s | %s | %s | %s |"
-                .formatted(
-                        median(rolls, roll -> roll.leaders().leaderChanges()),
-                        Figures.seconds(median(rolls, roll -> roll.leaders().longestWithoutLeader())),
-                        Figures.seconds(median(rolls, roll -> roll.writes().longestWithoutAnyWrite())),
-                        Figures.seconds(median(rolls, roll -> roll.writes().longestStallOfAWriter())),
-                        Figures.seconds(median(rolls, roll -> roll.writes().stallPerWriter())),
-                        Figures.seconds(median(rolls, RollFigures::whole))));
+        lines.add(summary("median", rolls, RollBenchmark::median));
+        lines.add(summary("worst", rolls, RollBenchmark::worst));
         lines.add("");
         for (RollFigures roll : rolls) {
             Instant first = roll.pods().takedowns().get(0).at();
@@ -86,7 +169,25 @@ class RollBenchmark {
         Report.add("Rolling restarts by " + title, lines);
     }
 
-    private static <T extends Comparable<T>> T median(List<RollFigures> rolls, Function<RollFigures, T> figure) {
-        return rolls.stream().map(figure).sorted().toList().get(rolls.size() / 2);
+    private static String summary(
+            String title, List<RollFigures> rolls, Function<Stream<Duration>, Duration> statistic) {
+        Stream<Function<RollFigures, Duration>> figures = Stream.of(
+                roll -> roll.leaders().longestWithoutLeader(),
+                roll -> roll.writes().longestWithoutAnyWrite(),
+                roll -> roll.writes().longestStallOfAWriter(),
+                roll -> roll.writes().stallPerWriter(),
+                RollFigures::whole);
+        return figures.map(
+                        figure -> Figures.seconds(statistic.apply(rolls.stream().map(figure))))
+                .collect(Collectors.joining(" | ", "| " + title + " | | ", " |"));
+    }
+
+    private static Duration median(Stream<Duration> figures) {
+        List<Duration> sorted = figures.sorted().toList();
+        return sorted.get(sorted.size() / 2);
+    }
+
+    private static Duration worst(Stream<Duration> figures) {
+        return figures.max(Duration::compareTo).orElseThrow();
     }
 }
