@@ -46,7 +46,7 @@ class BlockedChangeIT {
         file = sized(STAGE.file("pinot", 3), "1Gi")
                 .with("jvm: {heap: 128Mi, options: ['-XX:ErrorFile=/tmp/crash.log']}")
                 .with("rollout: {settle: 2s, progressDeadline: 2m}");
-        ensemble = STAGE.create(file);
+        ensemble = STAGE.createWithMovedLeader(file);
     }
 
     @AfterAll

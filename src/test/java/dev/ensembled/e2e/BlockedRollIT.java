@@ -35,7 +35,7 @@ class BlockedRollIT {
     @BeforeAll
     static void create() {
         file = STAGE.file("solr", 3);
-        ensemble = STAGE.create(file);
+        ensemble = STAGE.createWithMovedLeader(file);
     }
 
     @Test

@@ -37,7 +37,7 @@ class ClickHouseIT {
             @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
         Recipe recipe = Recipe.of("ClickHouse");
         EnsembleFile file = recipe.file(STAGE).with("rollout: {settle: 2s}");
-        Ensemble ensemble = STAGE.create(file);
+        Ensemble ensemble = STAGE.createWithMovedLeader(file);
         // This machine cannot ask the cluster's DNS for the address of the Service.
         String zooKeeper =
                 recipe.block("<zookeeper>").replace(file.name() + ".zookeeper.svc", ensemble.clientAddress());

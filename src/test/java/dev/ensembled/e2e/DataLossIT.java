@@ -29,6 +29,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Pods and disks are lost: the ensemble recovers without a person and with all acknowledged writes, or reports what a
@@ -162,11 +164,16 @@ class DataLossIT {
         losesItsDisk("Log of a member corrupted", victim, () -> volumes.corruptNewestLog(volumes.claim(victim)));
     }
 
-    @Test
+    @ParameterizedTest(name = "spec refused: {0}")
+    @ValueSource(booleans = {false, true})
     @Order(7)
     @Tag("long")
-    void theNextDrainWaitsUntilAMemberThatLostItsDiskVotesAgain() {
-        STAGE.awaitSettled(ensemble, STAGE.push(file.with("rollout: {settle: 10s, progressDeadline: 60s}")));
+    void theNextDrainWaitsUntilAMemberThatLostItsDiskVotesAgain(boolean refused) {
+        EnsembleFile slow = file.with("rollout: {settle: 10s, progressDeadline: " + (refused ? "61s}" : "60s}"));
+        STAGE.awaitSettled(ensemble, STAGE.push(slow));
+        if (refused) {
+            STAGE.awaitGate(ensemble, STAGE.push(slow.with("version: 3.8.6")), "refused");
+        }
         String victim = ensemble.followers().get(0);
         String next = ensemble.followers().get(1);
         try (MembershipWatch memberships =
@@ -191,7 +198,7 @@ class DataLossIT {
                     .atMost(Duration.ofSeconds(2))
                     .until(() -> memberships.timeline().last().size() == 3);
         }
-        STAGE.awaitSettled(ensemble, commit());
+        STAGE.awaitSettled(ensemble, refused ? STAGE.push(slow) : commit());
     }
 
     private static boolean isEvicted(String pod) {

@@ -41,7 +41,7 @@ class DriftIT {
     @BeforeAll
     static void create() {
         file = STAGE.file("druid", 3).maxClientConnections(61);
-        ensemble = STAGE.create(file);
+        ensemble = STAGE.createWithMovedLeader(file);
     }
 
     @Test

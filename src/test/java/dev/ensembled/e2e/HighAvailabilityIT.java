@@ -45,7 +45,7 @@ class HighAvailabilityIT {
     static void create() {
         replicas = new Replicas(STAGE.client(), STAGE.namespace());
         file = STAGE.file("kafka", 3).with("rollout: {settle: 2s, progressDeadline: 60s}");
-        ensemble = STAGE.create(file);
+        ensemble = STAGE.createWithMovedLeader(file);
     }
 
     @Test

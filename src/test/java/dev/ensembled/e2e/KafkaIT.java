@@ -23,7 +23,7 @@ class KafkaIT {
     @Test
     void brokerKeepsItsSessionAndServesWhileTheEnsembleRolls(@TempDir Path directory) {
         EnsembleFile file = STAGE.file("metadata", 3);
-        Ensemble ensemble = STAGE.create(file);
+        Ensemble ensemble = STAGE.createWithMovedLeader(file);
         try (KafkaBroker broker = new KafkaBroker(directory, ensemble.clientAddress())) {
             // Given a broker under load
             broker.createTopic("orders");

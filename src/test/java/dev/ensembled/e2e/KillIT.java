@@ -28,7 +28,7 @@ class KillIT {
     @Test
     void daemonKilledAtEveryStepRestartsEachServerOnce() {
         EnsembleFile file = STAGE.file("kafka", 3).with("rollout: {settle: 1s, progressDeadline: 60s}");
-        Ensemble ensemble = STAGE.create(file);
+        Ensemble ensemble = STAGE.createWithMovedLeader(file);
         try (RollUnderLoad load = new RollUnderLoad(ensemble.pods(), ensemble.clientAddress())) {
             String leader = load.leader();
             load.begin();

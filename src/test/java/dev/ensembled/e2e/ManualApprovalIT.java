@@ -41,7 +41,7 @@ class ManualApprovalIT {
     @BeforeAll
     static void create() {
         file = STAGE.file("hbase", 3).with(ROLLOUT.formatted(""));
-        ensemble = STAGE.create(file);
+        ensemble = STAGE.createWithMovedLeader(file);
     }
 
     @Test

@@ -47,7 +47,7 @@ class NodeDisruptionIT {
     @BeforeAll
     static void create() {
         file = STAGE.file("nifi", 3).with("rollout: {settle: 4s, progressDeadline: 60s}");
-        ensemble = STAGE.create(file);
+        ensemble = STAGE.createWithMovedLeader(file);
     }
 
     @Test

@@ -46,7 +46,7 @@ class PartialOutageIT {
     @BeforeAll
     static void create() {
         file = STAGE.file("hadoop", 3);
-        ensemble = STAGE.create(file);
+        ensemble = STAGE.createWithMovedLeader(file);
     }
 
     @Test

@@ -43,7 +43,7 @@ class PlanIT {
     @BeforeAll
     static void create() {
         file = STAGE.file("kafka", 3);
-        ensemble = STAGE.create(file);
+        ensemble = STAGE.createWithMovedLeader(file);
     }
 
     private FilePlan plan(EnsembleFile wanted, String... options) {

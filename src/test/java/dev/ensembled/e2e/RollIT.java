@@ -44,6 +44,7 @@ class RollIT {
         List<String> lines = new ArrayList<>(STAGE.daemon().figures());
         lines.add("- push of a new ensemble to Ready: " + Figures.seconds(Duration.between(pushed, Instant.now())));
         Report.add("The daemon", lines);
+        STAGE.moveLeader(ensemble);
     }
 
     @Test

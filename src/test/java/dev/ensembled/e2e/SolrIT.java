@@ -31,7 +31,7 @@ class SolrIT {
             throws Exception {
         Recipe recipe = Recipe.of("Solr");
         EnsembleFile file = recipe.file(STAGE).with("rollout: {settle: 2s}");
-        Ensemble ensemble = STAGE.create(file);
+        Ensemble ensemble = STAGE.createWithMovedLeader(file);
         try (SolrCloud solr = new SolrCloud(directory, ensemble, STAGE.namespace())) {
             solr.start(recipe.environment(STAGE));
             solr.createCollection("books");

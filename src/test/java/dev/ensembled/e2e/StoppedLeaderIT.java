@@ -53,7 +53,7 @@ class StoppedLeaderIT {
     static void create() {
         replicas = new Replicas(STAGE.client(), STAGE.namespace());
         file = STAGE.file("kafka", 3);
-        ensemble = STAGE.create(file);
+        ensemble = STAGE.createWithMovedLeader(file);
         settings = replicas.settings();
         replicas.stop();
         api = new ApiProxy(STAGE.namespace());

@@ -61,7 +61,7 @@ class TlsIT {
     static void create() {
         plain = STAGE.file("kafka", 3);
         encrypted = plain.with("tls: {quorum: true}");
-        ensemble = STAGE.create(plain);
+        ensemble = STAGE.createWithMovedLeader(plain);
     }
 
     @Test

@@ -44,7 +44,7 @@ class UpgradeIT {
                 .with("tls: {quorum: true}")
                 .with("config: {admin.enableServer: 'true', admin.forceHttps: 'true'}")
                 .with("rollout: {settle: 1s, progressDeadline: 60s, soak: " + SOAK.toSeconds() + "s}");
-        ensemble = STAGE.create(file.with("version: 3.8.6"));
+        ensemble = STAGE.createWithMovedLeader(file.with("version: 3.8.6"));
     }
 
     @Test

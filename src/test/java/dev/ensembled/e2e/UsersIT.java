@@ -27,7 +27,7 @@ class UsersIT {
     @Test
     void clientsLogInAsTheUsersOfTheSecret() throws Exception {
         EnsembleFile file = STAGE.file("kafka", 3);
-        Ensemble ensemble = STAGE.create(file);
+        Ensemble ensemble = STAGE.createWithMovedLeader(file);
         Instant start = Instant.now();
 
         // Without the Secret, nothing changes

@@ -48,7 +48,7 @@ class VolumeIT {
     @BeforeAll
     static void create() {
         file = STAGE.file("druid", 3);
-        ensemble = STAGE.create(file);
+        ensemble = STAGE.createWithMovedLeader(file);
         volumes = new VolumeClaims(STAGE.client(), STAGE.namespace(), "druid");
     }
 

@@ -50,7 +50,7 @@ class VolumeReplacementIT {
     static void create() {
         other = new FixedStorage(STAGE.client(), STAGE.namespace());
         file = STAGE.file("kafka", 3);
-        ensemble = STAGE.create(file.with("storage: {size: 2Gi}"));
+        ensemble = STAGE.createWithMovedLeader(file.with("storage: {size: 2Gi}"));
         volumes = new VolumeClaims(STAGE.client(), STAGE.namespace(), "kafka");
     }
 

@@ -1,0 +1,169 @@
+package dev.ensembled.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.ensembled.e2e.harness.Ensemble;
+import dev.ensembled.e2e.harness.EnsembleFile;
+import dev.ensembled.e2e.harness.Ledger;
+import dev.ensembled.e2e.harness.Stage;
+import dev.ensembled.e2e.harness.TestCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * A lost pod comes back although the StatefulSet controller fails at a lower ordinal, as it does while a log volume is added
+ * (docs/invariants.md, rule 13).
+ */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class BlockedControllerIT {
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
+    private static final String LOG_VOLUME = "storage: {size: 1Gi, log: {size: 1Gi}}";
+
+    @RegisterExtension
+    static final Stage STAGE = new Stage("controller");
+
+    private static EnsembleFile file;
+    private static Ensemble ensemble;
+    private static Ledger ledger;
+
+    @BeforeAll
+    static void create() {
+        file = STAGE.file("kafka", 3).observers(1).with("rollout: {settle: 1s, progressDeadline: 90s}");
+        ensemble = STAGE.createWithMovedLeader(file);
+        ledger = Ledger.open(ensemble.clientAddress(), Duration.ofMillis(200));
+    }
+
+    @AfterAll
+    static void closeLedger() {
+        ledger.close();
+    }
+
+    @Test
+    @Order(1)
+    @Tag("long")
+    void quotaThatRejectsALogVolumeLeavesTheStatefulSetAlone() {
+        String set = ensemble.statefulSet().getMetadata().getUid();
+        kubectl("create", "quota", "volumes", "--hard=persistentvolumeclaims=6");
+        kubectl("wait", "quota/volumes", "--for=jsonpath={.status.used.persistentvolumeclaims}=4");
+
+        assertThat(STAGE.awaitGate(ensemble, STAGE.push(file.with(LOG_VOLUME)), "refused-by-api"))
+                .contains("exceeded quota");
+
+        assertThat(ensemble.statefulSet().getMetadata().getUid()).isEqualTo(set);
+        STAGE.awaitSettled(ensemble, STAGE.push(file));
+        kubectl("delete", "quota", "volumes");
+    }
+
+    @Test
+    @Order(2)
+    @Tag("long")
+    void logVolumeThatCannotBeProvisionedIsRevertedWithoutRestartingTheVoters() {
+        Map<String, String> voters = ensemble.pods().uids();
+        String observer = voters.remove("kafka-3");
+        kubectl("delete", "pvc", "datalog-kafka-0", "datalog-kafka-1", "--ignore-not-found");
+        STAGE.push(file.with("storage: {size: 1Gi, log: {size: 1Gi, storageClassName: missing}}"));
+        awaitOtherPod("kafka-3", observer);
+
+        STAGE.awaitSettled(ensemble, STAGE.push(file));
+
+        assertThat(ensemble.pods().uids()).containsAllEntriesOf(voters);
+        requireAllWrites();
+    }
+
+    @Test
+    @Order(3)
+    void lostPodsReturnWhileTheFirstRestartIsBlockedAndTheObserverReturnsFromItsRestart() {
+        kubectl("create", "pdb", "team", "--selector=app.kubernetes.io/instance=kafka", "--min-available=4");
+        String commit = STAGE.push(file.with(LOG_VOLUME));
+        STAGE.awaitGate(ensemble, commit, "budget");
+
+        for (String pod : List.of("kafka-1", "kafka-2")) {
+            String lost = ensemble.pods().uids().get(pod);
+            kubectl("delete", "pod", pod, "--wait=false");
+            awaitOtherPod(pod, lost);
+            awaitServing(pod);
+        }
+        kubectl("delete", "pdb", "team");
+        STAGE.awaitSettled(ensemble, commit);
+
+        assertThat(ensemble.events("CreatedPod")).anyMatch(event -> event.endsWith("member 4"));
+        assertThat(ensemble.events("Planned"))
+                .filteredOn(event -> event.contains(commit.substring(0, 10)))
+                .singleElement()
+                .asString()
+                .contains("4 restarts");
+        requireAllWrites();
+    }
+
+    @Test
+    @Order(4)
+    @Tag("long")
+    void claimThatIsNotDeletedYetKeepsOnlyItsOwnPodAway() {
+        kubectl(
+                "patch",
+                "pvc",
+                "data-kafka-0",
+                "--type=merge",
+                "--patch={\"metadata\": {\"finalizers\": [\"example.com/slow\"]}}");
+        kubectl("delete", "pvc", "data-kafka-0", "datalog-kafka-0", "--wait=false");
+        kubectl("delete", "pod", "kafka-0");
+        String lost = ensemble.pods().uids().get("kafka-2");
+
+        kubectl("delete", "pod", "kafka-2", "--wait=false");
+
+        awaitOtherPod("kafka-2", lost);
+        awaitServing("kafka-2");
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(ensemble.status("rollout", "reason"))
+                .contains("data-kafka-0 is still being deleted", "example.com/slow"));
+        kubectl("patch", "pvc", "data-kafka-0", "--type=merge", "--patch={\"metadata\": {\"finalizers\": null}}");
+        STAGE.awaitSettled(ensemble, ensemble.status("source", "commit"));
+        requireAllWrites();
+    }
+
+    @Test
+    @Order(5)
+    @Tag("long")
+    void podThatHasEndedIsReplacedWhileTheControllerIsBlocked() {
+        // A pod without its labels keeps its name, so the controller cannot create the first ordinal.
+        kubectl("label", "pod", "kafka-0", "app.kubernetes.io/instance-");
+        String ended = ensemble.pods().uids().get("kafka-3");
+
+        kubectl("patch", "pod", "kafka-3", "--type=merge", "--patch={\"spec\": {\"activeDeadlineSeconds\": 1}}");
+
+        awaitOtherPod("kafka-3", ended);
+        awaitServing("kafka-3");
+        kubectl("label", "pod", "kafka-0", "app.kubernetes.io/instance=kafka");
+        STAGE.awaitSettled(ensemble, ensemble.status("source", "commit"));
+    }
+
+    private static void awaitOtherPod(String pod, String uid) {
+        await("a new " + pod)
+                .atMost(TIMEOUT)
+                .until(() -> !ensemble.pods().uids().getOrDefault(pod, uid).equals(uid));
+    }
+
+    private static void awaitServing(String pod) {
+        await(pod + " is ready")
+                .atMost(TIMEOUT)
+                .until(() -> ensemble.pods().now().get(pod).ready());
+    }
+
+    private static void requireAllWrites() {
+        assertThat(ledger.missingFrom(ensemble.pods().addresses().values())).isEmpty();
+    }
+
+    private static void kubectl(String... arguments) {
+        TestCluster.kubectl("--namespace", STAGE.namespace()).and(arguments).run();
+    }
+}
