@@ -147,6 +147,32 @@ class BlockedControllerIT {
         STAGE.awaitSettled(ensemble, ensemble.status("source", "commit"));
     }
 
+    /** Ends with the advice of docs/storage.md for a daemon that cannot be started. */
+    @Test
+    @Order(6)
+    @Tag("long")
+    void reasonQuotesTheStatefulSetAndAPodReturnsWithoutTheDaemonOnceTheLowestOneIsDeleted() {
+        EnsembleFile small = STAGE.file("solr", 3);
+        Ensemble solr = STAGE.create(small);
+        STAGE.awaitGate(solr, STAGE.push(small.with(LOG_VOLUME).with("budget: {maxUnavailable: 0}")), "budget");
+        kubectl("create", "quota", "pods", "--hard=pods=0");
+        kubectl("wait", "quota/pods", "--for=jsonpath={.status.hard.pods}=0");
+
+        kubectl("delete", "pod", "solr-2");
+
+        assertThat(STAGE.awaitStalled(solr, "MemberMissing"))
+                .contains("FailedUpdate (update Pod solr-0", "ensembled cannot create pod solr-2", "exceeded quota")
+                .hasSizeLessThan(800);
+        STAGE.daemon().whileStopped(() -> {
+            kubectl("delete", "quota", "pods");
+            kubectl("delete", "pod", "solr-0", "--wait=false");
+            await("solr-2 is back")
+                    .atMost(TIMEOUT)
+                    .until(() -> solr.pods().uids().containsKey("solr-2"));
+        });
+        STAGE.awaitSettled(solr, STAGE.push(small.with(LOG_VOLUME)));
+    }
+
     private static void awaitOtherPod(String pod, String uid) {
         await("a new " + pod)
                 .atMost(TIMEOUT)
