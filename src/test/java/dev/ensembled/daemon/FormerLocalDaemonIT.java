@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Today's {@code ensembled local} takes over the directory and the servers of a former one, and gives them back. */
 class FormerLocalDaemonIT {
     private static final String FILE = "ensembles/production/zookeeper.yaml";
+    private static final String DEV_FILE = "ensembles/dev/zookeeper.yaml";
 
     @TempDir
     Path dir;
@@ -40,6 +41,8 @@ class FormerLocalDaemonIT {
         LocalDaemon daemon = LocalDaemon.start(release.root(), dir);
         try {
             daemon.awaitWell("zookeeper/production", "zookeeper/dev");
+            // Each version restarts the servers for its own zoo.cfg, which must not depend on the time of day.
+            daemon.push(DEV_FILE, text -> text.substring(0, text.indexOf("  rollout:")));
             try (Ledger ledger = Ledger.open(daemon.connectString("production"))) {
                 daemon = replacedInARoll(daemon, Build.TODAY, 71);
                 daemon = replacedInARoll(daemon, release, 72);
@@ -63,7 +66,6 @@ class FormerLocalDaemonIT {
     /** Kills the daemon when it has restarted one server for a change, and returns the other one when that has restarted them all for its own zoo.cfg. */
     private LocalDaemon replacedInARoll(LocalDaemon daemon, Build by, int connections) throws Exception {
         Map<Integer, LocalDaemon.Member> before = daemon.members("production");
-
         daemon.push(FILE, text -> text.replaceFirst("maxClientCnxns: \\d+", "maxClientCnxns: " + connections)
                 .replace("settle: 5s", "settle: 1s"));
         LocalDaemon.eventually("a server was restarted", () -> restarted(before, daemon) == 1);
