@@ -58,8 +58,9 @@ final class ClusterNodes {
      * What is kept of a node.
      *
      * @param taints those that reserve it for other pods, and do not merely tell its present state
+     * @param drainBegan empty unless it is cordoned or has the taint of a drain
      */
-    record Entry(Topology.Node node, Map<String, String> labels, List<Taint> taints) {}
+    record Entry(Topology.Node node, Map<String, String> labels, List<Taint> taints, Optional<Instant> drainBegan) {}
 
     /** Creates the list; it has no nodes if they cannot be read. */
     ClusterNodes(Instant listed, List<Entry> entries) {
@@ -80,8 +81,7 @@ final class ClusterNodes {
                 .filter(entry -> !present.contains(entry.node().name()))
                 .map(entry -> new Entry(
                         new Topology.Node(entry.node().name(), entry.node().zone(), false, Optional.of(now)),
-                        entry.labels(),
-                        entry.taints()));
+                        entry.labels(), entry.taints(), Optional.empty()));
         Stream<Entry> earlier = removed.stream()
                 .filter(entry ->
                         now.isBefore(entry.node().drained().orElseThrow().plus(LONGEST_DRAIN)));
@@ -98,7 +98,8 @@ final class ClusterNodes {
                 .filter(taint -> DRAIN_TAINTS.contains(taint.getKey()))
                 .toList();
         boolean cordoned = Boolean.TRUE.equals(node.getSpec().getUnschedulable());
-        boolean draining = ofDrain.isEmpty() ? cordoned : ofDrain.stream().anyMatch(taint -> isRecent(taint, now));
+        Optional<Instant> drainBegan = cordoned || !ofDrain.isEmpty() ? Optional.of(drainBegan(name, ofDrain, now)) : Optional.empty();
+        boolean draining = drainBegan.filter(began -> now.isBefore(began.plus(LONGEST_DRAIN))).isPresent();
         boolean ready = Objects.requireNonNullElseGet(node.getStatus(), NodeStatus::new).getConditions().stream()
                 .anyMatch(condition -> condition.getType().equals("Ready")
                         && condition.getStatus().equals("True"));
@@ -110,12 +111,16 @@ final class ClusterNodes {
                         ready && !cordoned && taints.stream().noneMatch(ClusterNodes::isTemporary),
                         draining ? Optional.of(now) : find(name).flatMap(Topology.Node::drained)),
                 labels,
-                taints.stream().filter(taint -> !isTemporary(taint)).toList());
+                taints.stream().filter(taint -> !isTemporary(taint)).toList(), drainBegan);
     }
 
-    private static boolean isRecent(Taint taint, Instant now) {
-        return taint.getTimeAdded() == null
-                || now.isBefore(Instant.parse(taint.getTimeAdded()).plus(LONGEST_DRAIN));
+    /** Karpenter's taint has no time, so such a drain begins with the first list that shows it. */
+    private Instant drainBegan(String node, List<Taint> taints, Instant now) {
+        Instant firstSeen = Optional.ofNullable(nodes.get(node)).flatMap(Entry::drainBegan).orElse(now);
+        return taints.stream()
+                .map(taint -> taint.getTimeAdded() == null ? firstSeen : Instant.parse(taint.getTimeAdded()))
+                .max(Instant::compareTo)
+                .orElse(firstSeen);
     }
 
     private static boolean isTemporary(Taint taint) {

@@ -1,4 +1,5 @@
 package dev.ensembled.kubernetes.observe;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -38,8 +39,11 @@ class ClusterNodesTest {
     }
 
     private static ClusterNodes list(ClusterNodes before, Node... nodes) {
-        return before.followedBy(
-                List.of(nodes).stream().map(node -> before.next(node, NOW)).toList(), NOW);
+        return list(before, NOW, nodes);
+    }
+
+    private static ClusterNodes list(ClusterNodes before, Instant time, Node... nodes) {
+        return before.followedBy(List.of(nodes).stream().map(node -> before.next(node, time)).toList(), time);
     }
 
     private static NodeSelector selector(String expression) {
@@ -130,5 +134,19 @@ class ClusterNodesTest {
                         new Topology.Node("removed", Optional.empty(), false, Optional.of(NOW)));
         assertThat(list(first, node("drained", "", "")).find("drained"))
                 .contains(new Topology.Node("drained", Optional.empty(), true, Optional.of(NOW)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"taints: [{key: karpenter.sh/disrupted, effect: NoSchedule}]", "unschedulable: true"})
+    void drainWithoutATimeCountsForAnHourAfterItWasFirstSeen(String draining) {
+        Node stuck = node("stuck", "", draining);
+        Instant lastCounted = NOW.plusSeconds(3599);
+        Instant nextDay = NOW.plusSeconds(86_400);
+
+        ClusterNodes parked = list(list(list(NONE, stuck), lastCounted, stuck), NOW.plusSeconds(7200), stuck);
+        assertThat(parked.find("stuck").flatMap(Topology.Node::drained)).contains(lastCounted);
+
+        ClusterNodes drainedAgain = list(list(parked, nextDay, node("stuck", "", "")), nextDay, stuck);
+        assertThat(drainedAgain.find("stuck").flatMap(Topology.Node::drained)).contains(nextDay);
     }
 }
