@@ -22,7 +22,7 @@ public record ServerConfig(SortedMap<String, String> settings) {
     /** The four-letter words that ensembled and its probes use. */
     public static final String FOUR_LETTER_WORDS = "conf,mntr,ruok,srvr";
 
-    /** Defaults that shorten outages; docs/decisions/0039-election-settings.md has the measurements. */
+    /** Defaults that shorten outages; docs/decisions/0039-election-settings.md has the reasons. */
     private static final Map<String, String> AVAILABILITY = Map.of(
             // A follower tries the new leader's port five times. With this delay, the leader may open it 1.6 s late.
             "leaderConnectDelayDuringRetryMs", "400",
