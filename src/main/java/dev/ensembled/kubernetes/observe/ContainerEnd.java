@@ -1,6 +1,7 @@
 package dev.ensembled.kubernetes.observe;
 
 import dev.ensembled.reconciler.observed.Cause;
+import dev.ensembled.reconciler.observed.ErrorLines;
 import dev.ensembled.reconciler.observed.Instance.Disk;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
@@ -14,6 +15,8 @@ record ContainerEnd(ContainerStateTerminated state) {
 
     /** Our reason for a container that ended because the heap of its JVM was full. */
     static final String HEAP_FULL = "OutOfMemory";
+
+    private static final int HIGHEST_OWN_EXIT_CODE = 128;
 
     /** Returns the end in a state of a container; empty if there is no state, or the container did not end in it. */
     static Optional<ContainerEnd> of(ContainerState state) {
@@ -42,7 +45,13 @@ record ContainerEnd(ContainerStateTerminated state) {
 
     String describe() {
         String code = "exit code " + state.getExitCode();
-        return message().isBlank() ? code : code + ": " + message().strip();
+        String quoted = wasKilled() || ErrorLines.areMixedWithRoutine(message()) ? ErrorLines.of(message()) : message();
+        return quoted.isBlank() ? code : code + ": " + quoted.strip();
+    }
+
+    /** A container that a signal or a power cut has ended leaves no message, so the kubelet takes the end of its log. */
+    private boolean wasKilled() {
+        return Objects.requireNonNullElse(state.getExitCode(), 0) > HIGHEST_OWN_EXIT_CODE;
     }
 
     String message() {

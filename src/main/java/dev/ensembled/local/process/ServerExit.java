@@ -1,6 +1,7 @@
 package dev.ensembled.local.process;
 
 import dev.ensembled.reconciler.observed.Cause;
+import dev.ensembled.reconciler.observed.ErrorLines;
 import dev.ensembled.reconciler.observed.Instance.Disk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -62,7 +63,8 @@ record ServerExit(String reason, String message, Disk disk) {
             return printed.get(0);
         }
         List<String> logged = lines(files.serverLog());
-        return logged.isEmpty() ? "" : logged.get(logged.size() - 1);
+        String last = logged.isEmpty() ? "" : logged.get(logged.size() - 1);
+        return ErrorLines.areMixedWithRoutine(last) ? ErrorLines.of(last) : last;
     }
 
     /** Reads a whole file, which is safe because all three are bounded: the output is of one start, and the logs rotate. */

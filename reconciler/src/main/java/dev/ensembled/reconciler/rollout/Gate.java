@@ -84,9 +84,12 @@ public enum Gate {
             "read the scheduler's message in the reason; add a node, or push another placement or other "
                     + "resources. If the volume is bound to a node that will not come back, and the other voters serve and are a quorum, delete its PVC, then the pod."),
     MEMBER_IMAGE(PEOPLE, "", "push an image that exists, or a pull secret in podTemplate."),
-    MEMBER_VOLUME(PEOPLE, "", "the pod's events are in the reason; repair the storage, or push a revert."),
+    MEMBER_VOLUME(
+            PEOPLE,
+            "",
+            "the pod's events are in the reason; repair the storage, or push a revert. If the volume is gone for good, run the command in the reason."),
     MEMBER_NOT_STARTING(PEOPLE, "", "the reason has the error from Kubernetes; fix it, or push a revert."),
-    MEMBER_CRASHING(PEOPLE, "", "its last output is in the reason; push a fix or a revert."),
+    MEMBER_CRASHING(PEOPLE, "", "the errors in its last output are in the reason; push a fix or a revert."),
     MEMBER_OUT_OF_MEMORY(
             PEOPLE,
             "",
