@@ -67,6 +67,7 @@ final class NonCommittingLeader {
     static Optional<Decision> testOrReplace(Situation situation) {
         GateCheck paused = new GateCheck(Gate.REPLACEMENT_PAUSED, DisruptionGates::notPaused);
         return suspect(situation)
+                .or(() -> firstLeader(situation))
                 .filter(leader -> !isOutdated(situation, leader) && hasCommittedNothing(leader))
                 .filter(leader -> otherServerCannotJoin(situation))
                 .filter(leader -> othersCanElect(situation, leader))
@@ -94,8 +95,8 @@ final class NonCommittingLeader {
     }
 
     /**
-     * The leader with which a new ensemble has begun, if no write has succeeded: it has no data yet, and a restart costs nothing. Seen once in
-     * some hundred new ensembles, with 3.9.5 on a busy machine.
+     * The leader with which a new or restored ensemble has begun, if no write has succeeded. It gives the membership its first version, which is
+     * a reconfiguration too, and it has nothing that the others lack.
      */
     private static Optional<Member> firstLeader(Situation situation) {
         return situation
@@ -192,6 +193,6 @@ final class NonCommittingLeader {
                 new Step.Replace(
                         leader.id(), leader.instance().orElseThrow(), List.of(RestartReason.LEADER_COMMITS_NOTHING)),
                 "member " + leader.id()
-                        + " has led since a reconfiguration, answers no write, and no other server can join it");
+                        + " has led since the membership was committed, answers no write, and no other server can join it");
     }
 }

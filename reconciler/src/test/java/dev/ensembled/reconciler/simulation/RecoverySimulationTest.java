@@ -77,6 +77,15 @@ class RecoverySimulationTest {
     }
 
     @Test
+    void firstLeaderThatCommitsNothingIsReplacedAlthoughAVoterCannotJoinIt() {
+        String trace = run(new Event(ASKED, EventType.STOP_FIRST_LEADER_COMMITS, 0, 0), recover(ASKED, 3));
+
+        assertThat(trace)
+                .containsSubsequence(
+                        DONE, "leads and commits nothing", "ensembled replaces member", "the sanity test passed");
+    }
+
+    @Test
     void repeatedCommandDoesNotDisturbTheRecovery() {
         for (long again = ASKED + 1_000; again < ASKED + 15_000; again += 1_000) {
             assertThat(run(recover(ASKED, 3), recover(again, 3)))

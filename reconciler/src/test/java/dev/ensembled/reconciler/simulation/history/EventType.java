@@ -77,6 +77,8 @@ public enum EventType {
     RESTORE_BLANK_PODS_WITHOUT_STATUS(
             Category.CLUSTER, "re-create all pods with copied metadata, on blank volumes, and lose the status"),
     STOP_LEADER_COMMITS(Category.CLUSTER, "the next reconfiguration leaves a non-committing leader (ZOOKEEPER-4708)"),
+    STOP_FIRST_LEADER_COMMITS(
+            Category.CLUSTER, "the next first leader of a membership commits nothing, and one voter cannot join it"),
     KEEP_ROLE(Category.CLUSTER, "the next server whose role changes keeps its former role"),
     PARTITION_LEARNER(Category.CLUSTER, "partition the next learner before it becomes a member"),
     GROW_DATA(Category.CLUSTER, "grow the data so that a snapshot takes longer than the progress deadline"),

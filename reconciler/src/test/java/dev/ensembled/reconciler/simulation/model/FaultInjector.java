@@ -144,6 +144,7 @@ public final class FaultInjector {
             case GROW_DATA -> cluster.learners.growData();
             case FILL_STORAGE -> cluster.fillStorage();
             case STOP_LEADER_COMMITS -> cluster.reconfigurer.armNonCommittingLeader();
+            case STOP_FIRST_LEADER_COMMITS -> cluster.peers.armNonCommittingFirstLeader();
             case KEEP_ROLE -> cluster.learners.armKeptRole(event.duration());
             case PARTITION_LEARNER -> cluster.failureDetection.armLearnerPartition(event.duration());
             case ADD_FOREIGN_BUDGET -> cluster.api.addForeignBudget(event.duration());

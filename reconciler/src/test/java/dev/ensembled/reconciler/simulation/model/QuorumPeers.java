@@ -15,6 +15,7 @@ public final class QuorumPeers {
     private long electionAt = ModelMember.NEVER;
     private long firstLedAt = ModelMember.NEVER;
     private int elections;
+    private boolean firstLeaderCommitsNothing;
 
     public QuorumPeers(ModelCluster cluster) {
         this.cluster = cluster;
@@ -129,9 +130,24 @@ public final class QuorumPeers {
             return false;
         }
         electionAt = ModelMember.NEVER;
+        boolean isFirst = best.disk.membership.version() == 0;
         lead(best);
         cluster.learners.sync(leader);
+        if (isFirst && firstLeaderCommitsNothing) {
+            firstLeaderCommitsNothing = false;
+            best.nonCommitting = true;
+            cluster.trace("member " + best.id + " leads and commits nothing");
+            cluster.members.stream()
+                    .filter(member -> member.mode == Mode.SYNCING)
+                    .skip(best.disk.membership.voters().size() / 2)
+                    .forEach(late -> late.setMode(Mode.LOOKING, cluster.now()));
+        }
         return true;
+    }
+
+    /** The first leader after a bootstrap or a restore gives the membership its version, which is a reconfiguration (ZOOKEEPER-4708). */
+    void armNonCommittingFirstLeader() {
+        firstLeaderCommitsNothing = true;
     }
 
     private ModelMember bestCandidate() {
