@@ -1032,6 +1032,10 @@ spec:
                         seconds:
                           description: "Seconds that it took."
                           type: "integer"
+                        stop:
+                          description: "Generation of the spec that was about to stop\
+                            \ the ensemble."
+                          type: "integer"
                         time:
                           description: "Time at which the backup began, by which it\
                             \ is named."
@@ -1244,6 +1248,12 @@ spec:
                           \ is older than this daemon version."
                         type: "integer"
                     type: "object"
+                  rebuilt:
+                    description: "Ids of the members that got a blank volume since\
+                      \ the voters were last spread."
+                    items:
+                      type: "integer"
+                    type: "array"
                   recovering:
                     description: "Recovery from a surviving member that is in progress.\
                       \ Absent if none is."
@@ -2507,6 +2517,10 @@ spec:
                         seconds:
                           description: "Seconds that it took."
                           type: "integer"
+                        stop:
+                          description: "Generation of the spec that was about to stop\
+                            \ the ensemble."
+                          type: "integer"
                         time:
                           description: "Time at which the backup began, by which it\
                             \ is named."
@@ -2719,6 +2733,12 @@ spec:
                           \ is older than this daemon version."
                         type: "integer"
                     type: "object"
+                  rebuilt:
+                    description: "Ids of the members that got a blank volume since\
+                      \ the voters were last spread."
+                    items:
+                      type: "integer"
+                    type: "array"
                   recovering:
                     description: "Recovery from a surviving member that is in progress.\
                       \ Absent if none is."

@@ -141,7 +141,8 @@ final class BackupMaker {
                         null,
                         version,
                         step.upgrade().orElse(null),
-                        step.rollback().orElse(null));
+                        step.rollback().orElse(null),
+                        step.stop().orElse(null));
                 made = catalog.add(begun, copy, DataSettings.of(desired.spec()));
             }
             LogEntry.of("backup made")

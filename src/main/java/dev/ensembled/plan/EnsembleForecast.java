@@ -19,6 +19,7 @@ import dev.ensembled.reconciler.observed.Budget;
 import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Revision;
+import dev.ensembled.reconciler.rollout.Stop;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
@@ -79,13 +80,14 @@ public final class EnsembleForecast {
         Instant now = clock.instant();
         Forecast forecast = Forecast.of(accepted, observed, wanted, now);
         History history = store.history(plan.id());
-        return plan.with(
-                forecast,
-                Continuation.of(forecast, accepted, observed, wanted, now),
-                role -> RestartDurations.expected(history, role),
-                instances(observed, wanted, forecast).entrySet().stream()
-                        .map(member -> evict(plan.id(), member.getKey(), member.getValue(), observed))
-                        .toList());
+        return plan.warning(Stop.warning(desired, observed))
+                .with(
+                        forecast,
+                        Continuation.of(forecast, accepted, observed, wanted, now),
+                        role -> RestartDurations.expected(history, role),
+                        instances(observed, wanted, forecast).entrySet().stream()
+                                .map(member -> evict(plan.id(), member.getKey(), member.getValue(), observed))
+                                .toList());
     }
 
     /**

@@ -69,7 +69,8 @@ public final class Catalog {
                 Duration.between(begun.instant(), clock.instant()).toSeconds(),
                 begun.version(),
                 begun.upgrade(),
-                begun.rollback());
+                begun.rollback(),
+                begun.stop());
         byte[] json = BackupRecord.of(ensemble, backup, sent[0].checksum(), settings, last)
                 .toJson();
         try {

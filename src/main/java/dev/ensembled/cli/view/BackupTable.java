@@ -89,7 +89,8 @@ public final class BackupTable {
                 text(backup.zxid()),
                 text(backup.version())
                         + (backup.upgrade() == null ? "" : ", before " + text(backup.upgrade()))
-                        + (backup.rollback() == null ? "" : ", before the rollback to " + text(backup.rollback())));
+                        + (backup.rollback() == null ? "" : ", before the rollback to " + text(backup.rollback()))
+                        + (backup.stop() == null ? "" : ", before a stop"));
     }
 
     /** Returns one backup in a line. */

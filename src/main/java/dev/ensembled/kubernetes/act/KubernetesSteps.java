@@ -199,7 +199,7 @@ public final class KubernetesSteps {
             List<PersistentVolumeClaim> read = claims.of(names, member -> member == step.member()).stream()
                     .filter(claim -> step.due().contains(claim.getMetadata().getName()))
                     .toList();
-            Outcome kept = mayLoseVolumes() ? new Outcome.Applied() : claims.checkRetained(names, step.due());
+            Outcome kept = mayLoseVolumes() ? new Outcome.Applied() : claims.checkRetained(names, step.retained());
             Outcome permitted = kept.isApplied() ? claims.tryDelete(read) : kept;
             Outcome evicted = permitted.isApplied() ? disruptions.evict(names, step.instance()) : permitted;
             return evicted.isApplied() ? claims.delete(names, read) : evicted;

@@ -81,7 +81,9 @@ final class ClusterNodes {
                 .filter(entry -> !present.contains(entry.node().name()))
                 .map(entry -> new Entry(
                         new Topology.Node(entry.node().name(), entry.node().zone(), false, Optional.of(now)),
-                        entry.labels(), entry.taints(), Optional.empty()));
+                        entry.labels(),
+                        entry.taints(),
+                        Optional.empty()));
         Stream<Entry> earlier = removed.stream()
                 .filter(entry ->
                         now.isBefore(entry.node().drained().orElseThrow().plus(LONGEST_DRAIN)));
@@ -98,8 +100,11 @@ final class ClusterNodes {
                 .filter(taint -> DRAIN_TAINTS.contains(taint.getKey()))
                 .toList();
         boolean cordoned = Boolean.TRUE.equals(node.getSpec().getUnschedulable());
-        Optional<Instant> drainBegan = cordoned || !ofDrain.isEmpty() ? Optional.of(drainBegan(name, ofDrain, now)) : Optional.empty();
-        boolean draining = drainBegan.filter(began -> now.isBefore(began.plus(LONGEST_DRAIN))).isPresent();
+        Optional<Instant> drainBegan =
+                cordoned || !ofDrain.isEmpty() ? Optional.of(drainBegan(name, ofDrain, now)) : Optional.empty();
+        boolean draining = drainBegan
+                .filter(began -> now.isBefore(began.plus(LONGEST_DRAIN)))
+                .isPresent();
         boolean ready = Objects.requireNonNullElseGet(node.getStatus(), NodeStatus::new).getConditions().stream()
                 .anyMatch(condition -> condition.getType().equals("Ready")
                         && condition.getStatus().equals("True"));
@@ -111,12 +116,14 @@ final class ClusterNodes {
                         ready && !cordoned && taints.stream().noneMatch(ClusterNodes::isTemporary),
                         draining ? Optional.of(now) : find(name).flatMap(Topology.Node::drained)),
                 labels,
-                taints.stream().filter(taint -> !isTemporary(taint)).toList(), drainBegan);
+                taints.stream().filter(taint -> !isTemporary(taint)).toList(),
+                drainBegan);
     }
 
     /** Karpenter's taint has no time, so such a drain begins with the first list that shows it. */
     private Instant drainBegan(String node, List<Taint> taints, Instant now) {
-        Instant firstSeen = Optional.ofNullable(nodes.get(node)).flatMap(Entry::drainBegan).orElse(now);
+        Instant firstSeen =
+                Optional.ofNullable(nodes.get(node)).flatMap(Entry::drainBegan).orElse(now);
         return taints.stream()
                 .map(taint -> taint.getTimeAdded() == null ? firstSeen : Instant.parse(taint.getTimeAdded()))
                 .max(Instant::compareTo)
@@ -190,7 +197,15 @@ final class ClusterNodes {
      * volumes are intact, and an autoscaler may add a node. Nor is a node whose storage driver has not labeled it yet.
      */
     Optional<String> missingNodeOf(NodeSelector affinity) {
-        if (nodes.isEmpty() || affinity.getNodeSelectorTerms().size() != 1) {
+        return nodeOf(affinity)
+                .filter(name -> !nodes.isEmpty() && !nodes.containsKey(name))
+                .filter(name ->
+                        nodes.values().stream().noneMatch(node -> node.labels().containsValue(name)));
+    }
+
+    /** Returns the one node to which this affinity binds a volume; empty if the volume can move. */
+    static Optional<String> nodeOf(NodeSelector affinity) {
+        if (affinity.getNodeSelectorTerms().size() != 1) {
             return Optional.empty();
         }
         NodeSelectorTerm term = affinity.getNodeSelectorTerms().get(0);
@@ -202,10 +217,7 @@ final class ClusterNodes {
                 .filter(required -> required.getOperator().equals("In")
                         && required.getValues().size() == 1)
                 .map(required -> required.getValues().get(0))
-                .findFirst()
-                .filter(name -> !nodes.containsKey(name))
-                .filter(name ->
-                        nodes.values().stream().noneMatch(node -> node.labels().containsValue(name)));
+                .findFirst();
     }
 
     private static boolean selects(NodeSelector selector, Entry node) {

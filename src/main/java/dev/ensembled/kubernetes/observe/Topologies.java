@@ -41,7 +41,7 @@ import org.jboss.logging.Logger;
 
 /**
  * Adds to an observation where its servers can run. Nodes are listed and not watched: a watch would carry the status of every node all
- * the time, and they matter only while a rebalancing could help, or a server cannot be scheduled. Without the permission to read them, or
+ * the time, and they matter only while a rebalancing could help, a server cannot be scheduled, all are about to stop, or a restore needs their volumes. Without the permission to read them, or
  * while they cannot be read, the topology is unknown, and nothing else fails. Thread-safe.
  */
 public final class Topologies {
@@ -50,6 +50,7 @@ public final class Topologies {
     private static final Duration WHILE_NEEDED = Duration.ofSeconds(10);
     private static final Duration PER_NODE = Duration.ofMillis(100);
     private static final Duration WHILE_UNREADABLE = Duration.ofMinutes(1);
+    private static final Duration WHILE_CROWDED = Duration.ofMinutes(1);
     private static final Duration OTHERWISE = Duration.ofMinutes(10);
 
     private final KubernetesClient client;
@@ -77,13 +78,15 @@ public final class Topologies {
 
     /** Returns the observation with its topology, and with the zones of its pods. */
     public Observed addTo(Desired desired, Observed observed, ObjectNames names, EnsembleObjects live, ReadMode mode) {
-        if (live.statefulSet().isEmpty() || live.pods().isEmpty()) {
+        if (live.statefulSet().isEmpty() || (live.pods().isEmpty() && !isRestoring(observed))) {
             return observed;
         }
         boolean onNewNode = observed.members().stream()
                 .flatMap(member -> member.instance().flatMap(Instance::location).stream())
                 .anyMatch(node -> latest.find(node).isEmpty());
-        ClusterNodes nodes = recent(onNewNode || isNeeded(desired, withNodes(observed, live, latest)));
+        Duration unneeded = Rebalancing.awaitsNode(observed.status()) ? WHILE_CROWDED : OTHERWISE;
+        ClusterNodes nodes =
+                recent(onNewNode || isNeeded(desired, withNodes(observed, live, latest)) ? WHILE_NEEDED : unneeded);
         Observed placed = withNodes(observed, live, nodes);
         if (!isNeeded(desired, placed)) {
             volumes.remove(names.id());
@@ -102,22 +105,31 @@ public final class Topologies {
     private static Observed withNodes(Observed observed, EnsembleObjects live, ClusterNodes nodes) {
         PodSpec pod = live.statefulSet().orElseThrow().getSpec().getTemplate().getSpec();
         return observed.withMembers(withZones(observed.members(), nodes))
-                .withTopology(new Topology(nodes.suitableFor(pod), Map.of(), Map.of(), nodes.removedFor(pod)));
+                .withTopology(
+                        new Topology(nodes.suitableFor(pod), Map.of(), Map.of(), Map.of(), nodes.removedFor(pod)));
     }
 
     private Observed withVolumes(Observed placed, ObjectNames names, EnsembleObjects live, ClusterNodes nodes) {
         Map<Integer, Set<String>> reachable = new HashMap<>();
+        Map<String, String> local = new HashMap<>();
         Map<String, LostNode> lost = new HashMap<>();
         Map<String, KnownVolume> known = new HashMap<>();
         for (Member member : nodes.size() > 0 ? placed.members() : List.<Member>of()) {
             List<PersistentVolumeClaim> claims = claimsOf(member, names, live);
             List<KnownVolume> read = new ArrayList<>();
             for (PersistentVolumeClaim claim : claims) {
-                volume(names, claim, member, nodes).ifPresent(volume -> {
-                    read.add(volume);
-                    known.put(claim.getSpec().getVolumeName(), volume);
-                    volume.lost().ifPresent(node -> lost.put(claim.getMetadata().getName(), node));
-                });
+                volume(names, claim, isUnschedulable(member) || isRestoring(placed), nodes)
+                        .ifPresent(volume -> {
+                            read.add(volume);
+                            known.put(claim.getSpec().getVolumeName(), volume);
+                            volume.affinity()
+                                    .flatMap(ClusterNodes::nodeOf)
+                                    .ifPresent(node ->
+                                            local.put(claim.getMetadata().getName(), node));
+                            volume.lost()
+                                    .ifPresent(
+                                            node -> lost.put(claim.getMetadata().getName(), node));
+                        });
             }
             if (!read.isEmpty() && read.size() == claims.size() && read.stream().allMatch(KnownVolume::movable)) {
                 reachable.put(
@@ -129,7 +141,11 @@ public final class Topologies {
         }
         volumes.put(names.id(), known);
         return placed.withTopology(new Topology(
-                placed.topology().nodes(), reachable, lost, placed.topology().removed()));
+                placed.topology().nodes(),
+                reachable,
+                local,
+                lost,
+                placed.topology().removed()));
     }
 
     private static List<PersistentVolumeClaim> claimsOf(Member member, ObjectNames names, EnsembleObjects live) {
@@ -158,7 +174,13 @@ public final class Topologies {
 
     private boolean isNeeded(Desired desired, Observed placed) {
         return placed.members().stream().anyMatch(Topologies::isUnschedulable)
+                || desired.spec().stopped()
+                || isRestoring(placed)
                 || Rebalancing.couldHelp(desired, placed, clock.instant());
+    }
+
+    private static boolean isRestoring(Observed observed) {
+        return observed.status().memory().restoreSource().isPresent();
     }
 
     private static boolean isUnschedulable(Member member) {
@@ -169,7 +191,7 @@ public final class Topologies {
 
     /** The node affinity of a volume does not change, so it is read once. */
     private Optional<KnownVolume> volume(
-            ObjectNames names, PersistentVolumeClaim claim, Member member, ClusterNodes nodes) {
+            ObjectNames names, PersistentVolumeClaim claim, boolean isUnused, ClusterNodes nodes) {
         return Optional.ofNullable(claim.getSpec().getVolumeName())
                 .flatMap(name -> Optional.ofNullable(
                                 volumes.getOrDefault(names.id(), Map.of()).get(name))
@@ -178,7 +200,7 @@ public final class Topologies {
                         before.affinity(),
                         before.movable(),
                         before.affinity()
-                                .filter(affinity -> isUnschedulable(member))
+                                .filter(affinity -> isUnused)
                                 .flatMap(nodes::missingNodeOf)
                                 .map(node -> before.lost().orElseGet(() -> new LostNode(node, nextSecond())))));
     }
@@ -202,10 +224,8 @@ public final class Topologies {
     }
 
     /** While one thread lists the nodes of a large cluster, the others go on with the list that there is. */
-    private ClusterNodes recent(boolean needed) {
-        Duration maxAge = latest.size() == 0
-                ? WHILE_UNREADABLE
-                : (needed ? WHILE_NEEDED : OTHERWISE).plus(PER_NODE.multipliedBy(latest.size()));
+    private ClusterNodes recent(Duration interval) {
+        Duration maxAge = latest.size() == 0 ? WHILE_UNREADABLE : interval.plus(PER_NODE.multipliedBy(latest.size()));
         boolean isFirst = latest.listed().equals(Instant.EPOCH);
         if (clock.instant().isBefore(latest.listed().plus(maxAge)) || (listing.isLocked() && !isFirst)) {
             return latest;

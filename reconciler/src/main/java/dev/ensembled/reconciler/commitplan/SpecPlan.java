@@ -41,6 +41,11 @@ public record SpecPlan(
         return new SpecPlan(id, file, action, reasons, changes, wanted, other.orElse(relocation));
     }
 
+    /** Returns this plan with a warning in front of its reason. */
+    public SpecPlan warning(Optional<String> warning) {
+        return with(Optional.empty(), warning);
+    }
+
     /** Returns the plan for a change that has no effect on servers. */
     public EnsemblePlan withoutSteps() {
         return plan(List.of(), null, null, List.of());

@@ -38,7 +38,9 @@ final class ForecastBackups implements BackupJobs {
                 null,
                 null,
                 null,
-                step.upgrade().orElse(null));
+                step.upgrade().orElse(null),
+                null,
+                step.stop().orElse(null));
         made = new BackupStatus(List.of(backup), null, null, step.request().orElse(null));
         return new Outcome.Applied();
     }

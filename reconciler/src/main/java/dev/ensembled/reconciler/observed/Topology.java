@@ -11,11 +11,16 @@ import java.util.Set;
  *
  * @param nodes those that the pod template selects and tolerates; empty if nodes cannot be read
  * @param reachable by member, the names of the nodes on which all its volumes can be used; only observed while a rebalancing could help
- * @param lost by claim, the deleted node that had its volume; only observed while its pod cannot be scheduled
+ * @param local by claim, the one node to which its volume is tied; only observed with {@code reachable}, and before a stop
+ * @param lost by claim, the deleted node that had its volume; only observed while its pod cannot be scheduled, or a restore needs it
  * @param removed suitable nodes that were deleted lately, which counts as a drain
  */
 public record Topology(
-        List<Node> nodes, Map<Integer, Set<String>> reachable, Map<String, LostNode> lost, List<Node> removed) {
+        List<Node> nodes,
+        Map<Integer, Set<String>> reachable,
+        Map<String, String> local,
+        Map<String, LostNode> lost,
+        List<Node> removed) {
     public static final String HOST = "kubernetes.io/hostname";
     public static final String ZONE = "topology.kubernetes.io/zone";
     public static final Topology UNKNOWN = new Topology(List.of(), Map.of(), Map.of());
@@ -23,12 +28,13 @@ public record Topology(
     public Topology {
         nodes = List.copyOf(nodes);
         reachable = Map.copyOf(reachable);
+        local = Map.copyOf(local);
         lost = Map.copyOf(lost);
         removed = List.copyOf(removed);
     }
 
     public Topology(List<Node> nodes, Map<Integer, Set<String>> reachable, Map<String, LostNode> lost) {
-        this(nodes, reachable, lost, List.of());
+        this(nodes, reachable, Map.of(), lost, List.of());
     }
 
     /**

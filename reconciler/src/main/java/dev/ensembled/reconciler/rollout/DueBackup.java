@@ -10,7 +10,9 @@ import dev.ensembled.reconciler.spec.model.BackupStatus.Failed;
 import dev.ensembled.reconciler.spec.model.RollbackStatus;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * When a backup is due. It is made only while no step is, and no member is about to return, with which it would share the leader; one
@@ -21,6 +23,8 @@ public final class DueBackup {
     private static final Duration LAST_RETRY = Duration.ofHours(1);
     /** An upgrade may wait for its maintenance window for longer than what a backup is worth. */
     private static final Duration RECENT = Duration.ofDays(1);
+    /** A stop follows its backup at once, unless a gate closes meanwhile. */
+    private static final Duration RECENT_FOR_A_STOP = Duration.ofHours(1);
     /** After this time, a closed gate is no pause between two steps. */
     private static final Duration LONG_HELD = Duration.ofMinutes(10);
 
@@ -102,30 +106,64 @@ public final class DueBackup {
 
     /** Makes a backup before an upgrade, and waits for it. */
     static Optional<Decision> beforeUpgrade(Situation situation, String version) {
+        return before(
+                situation,
+                "the upgrade to " + version,
+                backup -> version.equals(backup.upgrade()) && isYoungerThan(RECENT, backup, situation),
+                new Decision.Act(
+                        new Step.BackUp(Optional.of(version), Optional.empty()),
+                        "the ensemble is about to be upgraded to " + version));
+    }
+
+    /**
+     * Makes a backup before a stop, and waits for it. No backup is possible without a leader. A backup that fails holds the stop only if the
+     * volumes are tied to nodes, since those may be deleted once they are empty.
+     */
+    static Optional<Decision> beforeStop(Situation situation) {
+        Observed observed = situation.observed();
+        boolean hasFailed =
+                observed.backups().status().map(BackupStatus::failed).isPresent();
+        if (situation.desired().spec().backup() == null
+                || observed.leader().isEmpty()
+                || (hasFailed && observed.topology().local().isEmpty())) {
+            return Optional.empty();
+        }
+        Long generation = situation.desired().generation();
+        return before(
+                situation,
+                "the stop",
+                backup -> generation.equals(backup.stop()) && isYoungerThan(RECENT_FOR_A_STOP, backup, situation),
+                new Decision.Act(
+                        new Step.BackUp(Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(generation)),
+                        "all servers are about to stop"));
+    }
+
+    private static Optional<Decision> before(
+            Situation situation, String change, Predicate<Backup> suffices, Decision backUp) {
         Optional<BackupStatus> known = situation.observed().backups().status();
         if (known.isEmpty()) {
             return held("the destination of the backups has not been read yet", Optional.empty());
         }
         BackupStatus status = known.get();
-        if (status.backups().stream().anyMatch(backup -> isFor(backup, version, situation.now()))) {
+        if (status.backups().stream().anyMatch(suffices)) {
             return Optional.empty();
         }
         if (status.running() != null) {
-            return held("the data is being backed up before the upgrade to " + version, Optional.empty());
+            return held("the data is being backed up before " + change, Optional.empty());
         }
         Optional<Instant> retry = retryAt(status).filter(at -> at.isAfter(situation.now()));
         return retry.isPresent()
                 ? held(
-                        "the backup before the upgrade to " + version + " failed, and is tried again at " + retry.get()
-                                + ": " + status.failed().message(),
+                        "the backup before " + change + " failed, and is tried again at " + retry.get() + ": "
+                                + status.failed().message(),
                         retry)
-                : Optional.of(new Decision.Act(
-                        new Step.BackUp(Optional.of(version), Optional.empty()),
-                        "the ensemble is about to be upgraded to " + version));
+                : Optional.of(backUp);
     }
 
-    private static boolean isFor(Backup backup, String version, Instant now) {
-        return version.equals(backup.upgrade()) && backup.instant().plus(RECENT).isAfter(now);
+    /** Counts from the end of the backup, so that one that takes long is not repeated for ever. */
+    private static boolean isYoungerThan(Duration age, Backup backup, Situation situation) {
+        long seconds = Objects.requireNonNullElse(backup.seconds(), 0L);
+        return backup.instant().plusSeconds(seconds).plus(age).isAfter(situation.now());
     }
 
     private static Optional<Decision> held(String reason, Optional<Instant> until) {

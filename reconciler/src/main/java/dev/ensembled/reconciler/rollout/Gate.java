@@ -148,7 +148,7 @@ public enum Gate {
     BACKUP(
             PEOPLE,
             "that backup is in its destination.",
-            "repair what the reason names, or remove spec.backup to upgrade without one."),
+            "repair what the reason names, or remove spec.backup to go ahead without one."),
     PAUSED(
             PEOPLE,
             "",

@@ -3,14 +3,20 @@ package dev.ensembled.reconciler.rollout;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.desired.Digest;
 import dev.ensembled.reconciler.observed.Instance;
+import dev.ensembled.reconciler.observed.Instance.Disk;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Topology;
 import dev.ensembled.reconciler.observed.Topology.Node;
+import dev.ensembled.reconciler.observed.Volume;
 import dev.ensembled.reconciler.plan.RestartReason;
+import dev.ensembled.reconciler.rollout.FaultTolerance.Reason;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Memory;
 import dev.ensembled.reconciler.spec.model.RebalanceAttempt;
 import dev.ensembled.reconciler.spec.model.Requests;
+import dev.ensembled.reconciler.spec.model.StorageSpec.Replacement;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -23,6 +29,8 @@ import java.util.stream.Stream;
  * Evicts a follower when the voters are not {@linkplain FaultTolerance fault tolerant}, and it can run on a better node. The scheduler
  * chooses that node, and may put the pod back. So an eviction is repeated only after it has helped, or after someone else has replaced
  * another pod, changed the spec or asked for it: no eviction can cause the next one without end.
+ *
+ * <p>A follower on a local disk can move only by getting new volumes, which needs {@code spec.storage.replacement: Rolling}.
  *
  * <p>The ensemble is as its spec asks for, so whatever holds the eviction leaves it Ready, and is reported with its fault tolerance.
  */
@@ -48,8 +56,17 @@ public final class Rebalancing {
         }
         return rebalancing.candidate().flatMap(member -> member.instance()
                 .map(instance -> new Decision.Act(
-                        new Step.Restart(member.id(), instance, false, List.of(RestartReason.REBALANCE)),
+                        rebalancing.move(member, instance),
                         rebalancing.placement.finding().message())));
+    }
+
+    /** Whether the last report found voters that a new node might spread. */
+    public static boolean awaitsNode(EnsembleStatus status) {
+        return status.condition(FaultTolerance.CONDITION)
+                .map(Condition::reason)
+                .filter(reason ->
+                        Reason.isRisk(reason) || Reason.SingleNode.name().equals(reason))
+                .isPresent();
     }
 
     /** Whether the quorum is at risk and some node would be better for a voter, if it took pods and the volumes could follow. */
@@ -74,11 +91,12 @@ public final class Rebalancing {
         return rebalancing.isNeeded() ? rebalancing.held() : Optional.empty();
     }
 
-    /** Returns the memory with the attempt that this decision makes, or without one that has helped. */
-    public static Memory remember(Situation situation, Decision decision, Memory memory) {
+    /** Returns the memory with the rebuilt members, and with the attempt that this decision makes or without one that has helped. */
+    public static Memory remember(Situation situation, Decision decision, Memory before) {
         Rebalancing rebalancing = new Rebalancing(situation);
+        Memory memory = before.withRebuilt(rebalancing.rebuilt(before.rebuilt(), decision));
         Optional<Integer> evicted = decision.act()
-                .filter(act -> act.step().reasons().contains(RestartReason.REBALANCE))
+                .filter(act -> act.step().rebalances())
                 .flatMap(act -> act.step().affectedMember());
         if (evicted.isPresent() || (rebalancing.predatesThisVersion() && rebalancing.mayBeCrowded())) {
             return memory.rebalancing(rebalancing.attempt(evicted.orElse(null)));
@@ -90,8 +108,50 @@ public final class Rebalancing {
         return hasHelped ? memory.rebalancing(null) : memory;
     }
 
+    /** A member that loses its volume is rebuilt at once, on whichever node there is, since it is needed for the next failure. */
+    private List<Integer> rebuilt(List<Integer> before, Decision decision) {
+        if (decision.isDone() && placement.finding().reason() == Reason.Spread) {
+            return List.of();
+        }
+        Stream<Integer> blank = situation.observed().members().stream()
+                .filter(member ->
+                        situation.isBootstrapped() && placement.nodes().containsKey(member.id()))
+                .filter(member -> member.instance()
+                        .filter(pod -> pod.disk() == Disk.BLANK)
+                        .isPresent())
+                .map(Member::id);
+        return Stream.concat(before.stream(), blank).distinct().sorted().toList();
+    }
+
+    /** The local volumes of a rebuilt member were a stopgap, so they need not be retained (docs/invariants.md, rule 9). */
+    private Step move(Member member, Instance instance) {
+        List<RestartReason> reasons = List.of(RestartReason.REBALANCE);
+        if (!needsNewVolumes(member)) {
+            return new Step.Restart(member.id(), instance, false, reasons);
+        }
+        List<String> retained = claims(member).stream()
+                .filter(claim -> !wasRebuilt(member) || !topology.local().containsKey(claim))
+                .toList();
+        return new Step.ReplaceVolumes(member.id(), instance, false, claims(member), retained, reasons);
+    }
+
+    private boolean needsNewVolumes(Member member) {
+        return claims(member).stream().anyMatch(topology.local()::containsKey);
+    }
+
+    private boolean wasRebuilt(Member member) {
+        return situation.observed().status().memory().rebuilt().contains(member.id());
+    }
+
+    private List<String> claims(Member member) {
+        return situation.observed().volumes().stream()
+                .filter(volume -> volume.member() == member.id())
+                .map(Volume::claim)
+                .toList();
+    }
+
     private boolean isNeeded() {
-        return FaultTolerance.Reason.isRisk(placement.finding().reason().name());
+        return Reason.isRisk(placement.finding().reason().name());
     }
 
     /** A risk may show only later, when nodes can be read or another one is added. */
@@ -110,6 +170,7 @@ public final class Rebalancing {
                         ? Optional.of("no follower can move to a better node. Add a node or zone that the pods and"
                                 + " their volumes can use (docs/nodes.md#rebalancing)")
                         : Optional.empty())
+                .or(() -> candidate.flatMap(this::tiedToItsNode))
                 .or(this::alreadyTried)
                 .or(this::recentStart)
                 .or(() -> Rejection.ofRebalancing(situation).map(reason -> "the eviction was rejected: " + reason))
@@ -117,7 +178,16 @@ public final class Rebalancing {
                         .map(Decision::reason));
     }
 
-    /** The follower whose move helps most. Its own node has to take it back if no better one has room. */
+    private Optional<String> tiedToItsNode(Member member) {
+        return needsNewVolumes(member) && situation.desired().spec().storage().replacement() != Replacement.Rolling
+                ? Optional.of(
+                        "member " + member.id() + " could move to a better node, but its volume is tied to node "
+                                + placement.nodes().get(member.id())
+                                + ". Set spec.storage.replacement: Rolling, and it gets new volumes (docs/nodes.md#rebalancing)")
+                : Optional.empty();
+    }
+
+    /** The follower whose move costs least and helps most. Its own node has to take it back if no better one has room. */
     private Optional<Member> candidate() {
         Set<String> spreadBy = Set.copyOf(situation.desired().spec().placement().spreadBy());
         boolean schedulerSpreads = spreadBy.contains(Topology.HOST) || placement.zonesCount();
@@ -126,13 +196,17 @@ public final class Rebalancing {
                 .filter(member -> schedulable()
                         .anyMatch(node -> node.name().equals(placement.nodes().get(member.id()))))
                 .filter(member -> crowdingAfterMove(member) < placement.crowding())
-                .min(Comparator.comparingInt(this::crowdingAfterMove).thenComparingInt(Member::id));
+                .min(Comparator.comparing(this::needsNewVolumes)
+                        .thenComparing(member -> needsNewVolumes(member) && !wasRebuilt(member))
+                        .thenComparingInt(this::crowdingAfterMove)
+                        .thenComparingInt(Member::id));
     }
 
     private int crowdingAfterMove(Member member) {
+        boolean isFree = needsNewVolumes(member);
         Set<String> reachable = topology.reachable().getOrDefault(member.id(), Set.of());
         return schedulable()
-                .filter(node -> reachable.contains(node.name()))
+                .filter(node -> isFree || reachable.contains(node.name()))
                 .mapToInt(node -> placement.moving(member.id(), node).crowding())
                 .min()
                 .orElse(Integer.MAX_VALUE);

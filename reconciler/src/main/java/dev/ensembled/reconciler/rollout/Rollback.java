@@ -221,7 +221,8 @@ final class Rollback {
                         new Step.BackUp(
                                 Optional.empty(),
                                 Optional.empty(),
-                                Optional.of(rollback.to().backup())),
+                                Optional.of(rollback.to().backup()),
+                                Optional.empty()),
                         "the rollback can then be undone"));
     }
 

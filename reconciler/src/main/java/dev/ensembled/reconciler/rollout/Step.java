@@ -37,12 +37,17 @@ public sealed interface Step {
 
     /** Tells this step from others, when it is decided again after a rejection. */
     default String key() {
-        return describe();
+        return rebalances() ? Rebalancing.STEP_KEY : describe();
     }
 
     /** Whether a rejection of the step blocks the spec. Other rejections are only mentioned in a reason. */
     default boolean isRequired() {
-        return true;
+        return !rebalances();
+    }
+
+    /** Whether the step only moves a voter to a better node. */
+    default boolean rebalances() {
+        return reasons().contains(RestartReason.REBALANCE);
     }
 
     /** The id of the member that the step is about; empty if it is about several members or none. */
@@ -500,16 +505,6 @@ public sealed interface Step {
         public String describe() {
             return "restart member " + member + (leader ? " (leader)" : "");
         }
-
-        @Override
-        public String key() {
-            return isRequired() ? describe() : Rebalancing.STEP_KEY;
-        }
-
-        @Override
-        public boolean isRequired() {
-            return !reasons.contains(RestartReason.REBALANCE);
-        }
     }
 
     /**
@@ -568,10 +563,20 @@ public sealed interface Step {
      * until the pod is gone.
      *
      * @param due the claims of all members that are replaced by and by
+     * @param retained those of them whose volumes must outlive them, unless the deletion policy is Delete (rule 9)
      */
-    record ReplaceVolumes(int member, Instance instance, boolean leader, List<String> due) implements OfMember {
+    record ReplaceVolumes(
+            int member,
+            Instance instance,
+            boolean leader,
+            List<String> due,
+            List<String> retained,
+            List<RestartReason> reasons)
+            implements OfMember {
         public ReplaceVolumes {
             due = List.copyOf(due);
+            retained = List.copyOf(retained);
+            reasons = List.copyOf(reasons);
         }
 
         @Override
@@ -660,10 +665,12 @@ public sealed interface Step {
      * @param upgrade the version before whose upgrade it is made; empty if it is made for another reason
      * @param request the request that asked for it; empty if none did
      * @param rollback the backup to which the ensemble is about to be rolled back; empty if it is made for another reason
+     * @param stop the generation of the spec that is about to stop the ensemble; empty if it is made for another reason
      */
-    record BackUp(Optional<String> upgrade, Optional<String> request, Optional<String> rollback) implements Step {
+    record BackUp(Optional<String> upgrade, Optional<String> request, Optional<String> rollback, Optional<Long> stop)
+            implements Step {
         public BackUp(Optional<String> upgrade, Optional<String> request) {
-            this(upgrade, request, Optional.empty());
+            this(upgrade, request, Optional.empty(), Optional.empty());
         }
 
         @Override
@@ -681,6 +688,7 @@ public sealed interface Step {
             return "back up the data"
                     + upgrade.map(version -> " before the upgrade to " + version)
                             .or(() -> rollback.map(backup -> " before the rollback to " + backup))
+                            .or(() -> stop.map(generation -> " before the stop"))
                             .orElse("");
         }
     }

@@ -15,13 +15,15 @@ import dev.ensembled.reconciler.spec.model.RolloutSpec.Approval;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * How {@code spec.stopped} ends all servers, and how they start again (docs/invariants.md, rule 18).
  *
  * <ol>
  *   <li>Finish a restore, a bootstrap or a rolling restart that is in progress. The ensemble need not be healthy.
- *   <li>Wait for the pause, the window, the approval and a running backup, while repairs go on.
+ *   <li>Wait for the pause, the window, the approval and a running backup, while repairs go on. Take a last backup.
  *   <li>Scale to no replica, and record that. From then on only the objects are kept as the spec wants them, except for the pod template.
  *   <li>When the field is gone, remove the record. {@link Repair} then starts the servers as after the loss of all pods.
  * </ol>
@@ -68,9 +70,23 @@ public final class Stop {
         boolean mayStop = situation.refusal().isEmpty()
                 && (observed.target().isPresent() || hasNoServers(observed))
                 && unfinished(situation).isEmpty();
-        return mayStop
-                ? GateCheck.firstClosed(GATES, situation).or(() -> Optional.of(stop(situation)))
-                : Optional.empty();
+        return mayStop ? prepare(situation).or(() -> Optional.of(stop(situation))) : Optional.empty();
+    }
+
+    private static Optional<Decision> prepare(Situation situation) {
+        return GateCheck.firstClosed(GATES, situation).or(() -> DueBackup.beforeStop(situation));
+    }
+
+    /** Returns the warning for a plan that would leave volumes on nodes without pods; empty if there are none, or that is unknown. */
+    public static Optional<String> warning(Desired desired, Observed observed) {
+        Set<String> nodes = new TreeSet<>(observed.topology().local().values());
+        if (!desired.spec().stopped() || nodes.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of("its volumes are tied to nodes (" + String.join(", ", nodes)
+                + "), and an autoscaler deletes empty nodes with their disks: exclude these nodes from scale-down while it is stopped"
+                + (desired.spec().backup() == null ? ", or add spec.backup, which takes a backup before the stop" : "")
+                + " (docs/operations.md#stop-and-start)");
     }
 
     /** Returns what holds the stop that the spec asks for, whatever is repaired meanwhile. */
@@ -79,7 +95,7 @@ public final class Stop {
                 ? unfinished(situation)
                         .<Decision>map(what ->
                                 new Decision.Wait(Gate.STOP, "the stop waits for the end of " + what, Optional.empty()))
-                        .or(() -> GateCheck.firstClosed(GATES, situation))
+                        .or(() -> prepare(situation).filter(held -> held.act().isEmpty()))
                 : Optional.empty();
     }
 

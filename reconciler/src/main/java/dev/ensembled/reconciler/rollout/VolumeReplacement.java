@@ -82,12 +82,9 @@ final class VolumeReplacement {
     }
 
     private static Decision replace(Member member, Instance instance, List<Volume> due) {
+        List<String> claims = due.stream().map(Volume::claim).toList();
         return new Decision.Act(
-                new Step.ReplaceVolumes(
-                        member.id(),
-                        instance,
-                        member.leads(),
-                        due.stream().map(Volume::claim).toList()),
+                new Step.ReplaceVolumes(member.id(), instance, member.leads(), claims, claims, List.of()),
                 "the spec asks for storage that these volumes cannot become");
     }
 

@@ -9,10 +9,12 @@ import dev.ensembled.reconciler.observed.Instance.Problem;
 import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.observed.Topology;
 import dev.ensembled.reconciler.observed.Topology.Node;
+import dev.ensembled.reconciler.observed.Volume;
 import dev.ensembled.reconciler.report.StatusReport;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec.Placement;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.MemberStatus;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.Memory;
 import dev.ensembled.reconciler.spec.model.RolloutSpec.Approval;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -171,7 +173,7 @@ class FaultToleranceTest {
         Node deleted = new Node("d1", Optional.of("d"), false, Optional.of(Scene.NOW.minusSeconds(1)));
 
         assertReadyAndHeld(
-                crowded().topology(new Topology(left.nodes(), left.reachable(), Map.of(), List.of(deleted))),
+                crowded().topology(new Topology(left.nodes(), left.reachable(), Map.of(), Map.of(), List.of(deleted))),
                 "node d1 is being drained, or was");
     }
 
@@ -223,5 +225,48 @@ class FaultToleranceTest {
                                 .scene())
                         .describe())
                 .isEqualTo("restart member 2");
+    }
+
+    /** Members 1 and 2 have their disks on a1, and c1 is free. Member 3 leads. */
+    private static Scene crowdedOnLocalDisks() {
+        Scene scene = crowded().ledBy(3).spec(spec -> spec.storageSize("1Gi"));
+        for (int id = 1; id <= 3; id++) {
+            scene.volume(Volume.of("data-kafka-" + (id - 1), "data", id, 1L << 30, 1L << 30));
+        }
+        Map<String, String> local = Map.of("data-kafka-0", "a1", "data-kafka-1", "a1", "data-kafka-2", "b1");
+        return scene.topology(new Topology(scene.observed().topology().nodes(), Map.of(), local, Map.of(), List.of()));
+    }
+
+    @Test
+    void localVolumeMovesOnlyByARollingReplacement() {
+        assertReadyAndHeld(
+                crowdedOnLocalDisks(), "its volume is tied to node a1. Set spec.storage.replacement: Rolling");
+
+        Step.ReplaceVolumes step =
+                (Step.ReplaceVolumes) stepOf(crowdedOnLocalDisks().spec(spec -> spec.replacedBy(null)));
+        assertThat(step.due()).containsExactly("data-kafka-0").isEqualTo(step.retained());
+        assertThat(step.isRequired()).isFalse();
+    }
+
+    @Test
+    void rebuiltMemberMovesFirstAndItsVolumeNeedNotBeRetained() {
+        Scene scene = crowdedOnLocalDisks().spec(spec -> spec.replacedBy(null));
+
+        Step.ReplaceVolumes step = (Step.ReplaceVolumes) stepOf(scene.memory(Memory.NOTHING.withRebuilt(List.of(2))));
+
+        assertThat(step.due()).containsExactly("data-kafka-1");
+        assertThat(step.retained()).isEmpty();
+    }
+
+    @Test
+    void rebuildIsForgottenOnceTheVotersAreSpread() {
+        Memory rebuilt = Memory.NOTHING.withRebuilt(List.of(2));
+
+        assertThat(status(scene("a1 a1 b1", "a1 b1").memory(rebuilt)).memory().rebuilt())
+                .containsExactly(2);
+        assertThat(status(scene("a1 c1 b1", "a1 b1 c1").memory(rebuilt))
+                        .memory()
+                        .rebuilt())
+                .isEmpty();
     }
 }

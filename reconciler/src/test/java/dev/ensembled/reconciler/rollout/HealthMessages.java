@@ -79,8 +79,7 @@ final class HealthMessages {
     private static Scene failing(String wanted) {
         Scene scene =
                 Scene.of(3).wanting(wanted).member(3).revision("bad").scene().neverTested();
-        return scene.memory(new Memory(
-                null, null, null, null, "old", failed(scene), null, null, null, null, null, null, null, null, null));
+        return scene.memory(Memory.NOTHING.sanityTestedAt("old").failing(failed(scene)));
     }
 
     private static FailedSanityTest failed(Scene scene) {

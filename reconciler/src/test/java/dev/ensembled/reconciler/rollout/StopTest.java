@@ -8,6 +8,7 @@ import dev.ensembled.reconciler.forecast.Ending;
 import dev.ensembled.reconciler.forecast.Forecast;
 import dev.ensembled.reconciler.observed.ObjectState.State;
 import dev.ensembled.reconciler.observed.Rejections;
+import dev.ensembled.reconciler.observed.Topology;
 import dev.ensembled.reconciler.report.Events;
 import dev.ensembled.reconciler.report.StatusReport;
 import dev.ensembled.reconciler.spec.model.Backup;
@@ -21,6 +22,7 @@ import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -282,5 +284,58 @@ class StopTest {
                         StepKind.RestartingMember,
                         StepKind.RestartingMember);
         assertThat(forecast.ending()).isEqualTo(new Ending.Done());
+    }
+
+    private static Scene onLocalDisks() {
+        return asked().topology(new Topology(
+                List.of(), Map.of(), Map.of("data-kafka-0", "node-1", "data-kafka-1", "node-2"), Map.of(), List.of()));
+    }
+
+    private static BackupStatus backupBeforeStop(long generation, Instant time) {
+        return new BackupStatus(
+                List.of(new Backup(time.toString(), "0x1", 1L, 1L, 1L, "3.9.5", null, null, generation)),
+                null,
+                null,
+                null);
+    }
+
+    @Test
+    void stopFollowsABackupThatWasTakenForIt() {
+        long generation = asked().desired().generation();
+
+        assertThat(decide(asked().backups(OLD_BACKUP))
+                        .act()
+                        .orElseThrow()
+                        .step()
+                        .describe())
+                .isEqualTo("back up the data before the stop");
+        assertThat(step(asked().backups(backupBeforeStop(generation - 2, Scene.NOW))))
+                .contains(StepKind.BackingUp);
+        assertThat(step(asked().backups(backupBeforeStop(generation, LAST_WEEK))))
+                .contains(StepKind.BackingUp);
+        assertThat(step(asked().backups(backupBeforeStop(generation, Scene.NOW))))
+                .contains(StepKind.StoppingServers);
+        assertThat(step(asked().ledByNobody().backups(OLD_BACKUP))).contains(StepKind.StoppingServers);
+    }
+
+    @Test
+    void failedBackupHoldsTheStopOnlyOnLocalDisks() {
+        BackupStatus failed = new BackupStatus(
+                List.of(), null, new BackupStatus.Failed(Scene.NOW.toString(), "no such bucket", 1), null);
+
+        assertThat(step(asked().backups(failed))).contains(StepKind.StoppingServers);
+        assertThat(decide(onLocalDisks().backups(failed)).reason())
+                .contains("before the stop failed", "no such bucket");
+        assertThat(conditions(report(onLocalDisks().backups(failed), Scene.NOW)))
+                .contains("Stopped=False Backup");
+    }
+
+    @Test
+    void planWarnsOfVolumesThatAreTiedToNodes() {
+        assertThat(Stop.warning(asked().desired(), asked().observed())).isEmpty();
+        assertThat(Stop.warning(Scene.of(3).desired(), onLocalDisks().observed()))
+                .isEmpty();
+        assertThat(Stop.warning(asked().desired(), onLocalDisks().observed()).orElseThrow())
+                .contains("tied to nodes (node-1, node-2)", "autoscaler", "add spec.backup");
     }
 }

@@ -199,7 +199,7 @@ class StopSimulationTest {
         String trace = run(at(10_000, EventType.PUSH_WINDOWS), at(130_000, PUSH_STOP), at(430_000, PUSH_START));
 
         assertThat(trace)
-                .containsPattern("30\\d\\.\\d+ s  " + STOPS)
+                .containsPattern("3[03]\\d\\.\\d+ s  " + STOPS)
                 .containsPattern("43\\d\\.\\d+ s  pod .*" + CREATED);
     }
 

@@ -15,6 +15,7 @@ import java.time.Instant;
  * @param version of ZooKeeper that wrote it
  * @param upgrade the version before whose upgrade it was made; null if it was made for another reason
  * @param rollback the time of the backup to which the ensemble was about to be rolled back; null if it was made for another reason
+ * @param stop the generation of the spec that was about to stop the ensemble; null if it was made for another reason
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -27,7 +28,19 @@ public record Backup(
         @JsonPropertyDescription("Version of ZooKeeper that wrote the backup.") String version,
         @JsonPropertyDescription("Version of ZooKeeper before whose upgrade the backup was made.") String upgrade,
         @JsonPropertyDescription("Time of the backup to which the ensemble was about to be rolled back.")
-                String rollback) {
+                String rollback,
+        @JsonPropertyDescription("Generation of the spec that was about to stop the ensemble.") Long stop) {
+    public Backup(
+            String time,
+            String zxid,
+            Long znodes,
+            Long bytes,
+            Long seconds,
+            String version,
+            String upgrade,
+            String rollback) {
+        this(time, zxid, znodes, bytes, seconds, version, upgrade, rollback, null);
+    }
 
     public Backup(String time, String zxid, Long znodes, Long bytes, Long seconds, String version, String upgrade) {
         this(time, zxid, znodes, bytes, seconds, version, upgrade, null);

@@ -246,6 +246,7 @@ public record EnsembleStatus(
      * @param recovering in place of {@code restoring}, if the data is that of a member. It is a field of its own, so that an older CRD prunes all of it
      * @param stopped true from the stop that the spec asked for until the servers may start again; otherwise null
      * @param rebalance the last attempt to rebalance; null if there was none, or it has helped
+     * @param rebuilt the members that were found on a blank volume since the voters were last spread
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -275,12 +276,16 @@ public record EnsembleStatus(
                     Recovery recovering,
             @JsonPropertyDescription("True while the servers are kept stopped for spec.stopped.") Boolean stopped,
             @JsonPropertyDescription("The placement that is not rebalanced again. Absent once it has improved.")
-                    RebalanceAttempt rebalance) {
-        public static final Memory NOTHING =
-                new Memory(null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
+                    RebalanceAttempt rebalance,
+            @JsonPropertyDescription("Ids of the members that got a blank volume since the voters were last spread.")
+                    @JsonInclude(JsonInclude.Include.NON_EMPTY)
+                    List<Integer> rebuilt) {
+        public static final Memory NOTHING = new Memory(
+                null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
 
         public Memory {
             chroots = chroots == null ? List.of() : List.copyOf(chroots);
+            rebuilt = rebuilt == null ? List.of() : List.copyOf(rebuilt);
         }
 
         /** Records the chroots that are not created again. */
@@ -360,6 +365,10 @@ public record EnsembleStatus(
             return with(copy -> copy.rebalance = attempt);
         }
 
+        public Memory withRebuilt(List<Integer> members) {
+            return with(copy -> copy.rebuilt = members);
+        }
+
         /** The rollback that is in progress. */
         public Optional<RollbackStatus> rollingBack() {
             return Optional.ofNullable(rollback).filter(RollbackStatus::inProgress);
@@ -393,7 +402,8 @@ public record EnsembleStatus(
                     copy.chroots,
                     copy.recovering,
                     copy.stopped,
-                    copy.rebalance);
+                    copy.rebalance,
+                    copy.rebuilt);
         }
 
         /** The components, while some of them are replaced. */
@@ -413,6 +423,7 @@ public record EnsembleStatus(
             private Recovery recovering = Memory.this.recovering;
             private Boolean stopped = Memory.this.stopped;
             private RebalanceAttempt rebalance = Memory.this.rebalance;
+            private List<Integer> rebuilt = Memory.this.rebuilt;
         }
     }
 
@@ -470,6 +481,9 @@ public record EnsembleStatus(
 
         /** The role of a server that finds no data of its own, and may not start without. */
         public static final String NOT_STARTED = "not started";
+
+        /** The role of a member that cannot reach its volumes, while the others have no quorum of data. A restore gives it new PVCs. */
+        public static final String STRANDED = "stranded";
 
         /** The role of a member of a stopped ensemble. */
         public static final String STOPPED = "stopped";

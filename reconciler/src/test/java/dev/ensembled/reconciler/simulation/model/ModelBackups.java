@@ -198,7 +198,8 @@ public final class ModelBackups implements BackupJobs {
                 BACKUP_MS / 1000,
                 "3.9.4",
                 job.step().upgrade().orElse(null),
-                job.step().rollback().orElse(null)));
+                job.step().rollback().orElse(null),
+                job.step().stop().orElse(null)));
         running = Optional.empty();
     }
 }

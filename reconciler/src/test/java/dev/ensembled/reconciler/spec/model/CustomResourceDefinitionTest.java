@@ -103,7 +103,8 @@ class CustomResourceDefinitionTest {
                         "rollback",
                         "recovering",
                         "stopped",
-                        "rebalance");
+                        "rebalance",
+                        "rebuilt");
     }
 
     private static Map<String, JSONSchemaProps> properties() {
