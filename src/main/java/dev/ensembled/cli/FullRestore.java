@@ -9,6 +9,7 @@ import dev.ensembled.client.Summary.State;
 import dev.ensembled.reconciler.rollout.Gate;
 import dev.ensembled.reconciler.spec.model.Backup;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.MemberStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Memory;
 import dev.ensembled.reconciler.spec.model.Recovery;
 import dev.ensembled.reconciler.spec.model.Requests;
@@ -16,6 +17,7 @@ import dev.ensembled.reconciler.spec.model.RollbackStatus;
 import dev.ensembled.reconciler.spec.model.SafeText;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -32,6 +34,7 @@ record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiti
         command.progress("What was written to " + ensemble.id() + " after " + SafeText.of(backup.time())
                 + " is lost, and every client session expires.");
         command.progress(requests.restore(ensemble, backup));
+        releaseStrandedVolumes(ensemble);
         return waiting.requestOnly ? 0 : settled(ensembles.get(ensemble.id().name()), "the backup");
     }
 
@@ -49,13 +52,25 @@ record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiti
                     + " by now; its own is then in the directory aside of its volumes.");
         }
         command.progress(requests.recover(ensemble, survivor));
+        releaseStrandedVolumes(ensemble);
         return waiting.requestOnly ? 0 : settled(ensembles.get(ensemble.id().name()), "member " + survivor);
+    }
+
+    /** Follows the request, so that the status has the kubectl command if this user lacks the rights. */
+    private void releaseStrandedVolumes(EnsembleResource ensemble) {
+        for (MemberStatus member : RolloutRequests.stranded(ensemble)) {
+            List<String> volumes = ensembles.releaseVolumes(ensemble, member.name());
+            command.progress(
+                    "Member " + member.id() + " gets new PVCs. Its old volumes are retained until you delete them: "
+                            + SafeText.of(String.join(", ", volumes)));
+        }
     }
 
     /** Each time Kubernetes restarts a server that has no data, the gate is member-down instead of data-lost for some seconds. */
     private EnsembleResource afterStartAttempts(EnsembleResource ensemble) {
-        Predicate<EnsembleResource> isClear =
-                now -> now.status().leader() != null || !Summary.of(now).gate().equals(Optional.of(Gate.MEMBER_DOWN));
+        Predicate<EnsembleResource> isClear = now -> now.status().leader() != null
+                || !RolloutRequests.stranded(now).isEmpty()
+                || !Summary.of(now).gate().equals(Optional.of(Gate.MEMBER_DOWN));
         return isClear.test(ensemble)
                 ? ensemble
                 : new Awaited(ensembles, START_ATTEMPTS, command::progress)
@@ -68,7 +83,7 @@ record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiti
                 .until(
                         requested,
                         now -> (isHandled(now, request) && (isServing(now) || isAtRest(now))) || isCancelled(now),
-                        now -> isHandled(now, request) ? line(now) : "waiting for the daemon");
+                        now -> isHandled(now, request) || !isLost(now) ? line(now) : "waiting for the daemon");
         if (isCancelled(last)) {
             return command.fail("the restore was cancelled");
         }
@@ -78,7 +93,7 @@ record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiti
             command.out().println("done: " + last.id() + " serves the data of " + source);
             return 0;
         }
-        if (isHandled(last, request) && Summary.of(last).gate().equals(Optional.of(Gate.DATA_LOST))) {
+        if (isHandled(last, request) && isLost(last)) {
             return command.fail(
                     "the ensemble is still without its data; if the CRD is older than the daemon, upgrade it (k8s/base/crd.yaml): "
                             + line(last));
@@ -200,6 +215,10 @@ record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiti
                 (needsAPerson ? "" : "not done within " + waiting.timeout.toSeconds() + " s; it continues: ")
                         + line(last));
         return needsAPerson ? NEEDS_A_PERSON : code;
+    }
+
+    private static boolean isLost(EnsembleResource ensemble) {
+        return Summary.of(ensemble).gate().equals(Optional.of(Gate.DATA_LOST));
     }
 
     private static boolean isCancelled(EnsembleResource ensemble) {

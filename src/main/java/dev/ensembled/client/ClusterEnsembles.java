@@ -117,6 +117,11 @@ public final class ClusterEnsembles implements Ensembles {
     }
 
     @Override
+    public List<String> releaseVolumes(EnsembleResource ensemble, String pod) {
+        return new StrandedPod(client, ensemble.id().namespace(), pod).releaseVolumes();
+    }
+
+    @Override
     public String user() {
         String here = System.getProperty("user.name", "unknown");
         try {

@@ -37,6 +37,14 @@ public interface Ensembles extends AutoCloseable {
      */
     History history(EnsembleResource ensemble);
 
+    /**
+     * Gives the pod of a stranded member new PVCs, and retains the old volumes.
+     *
+     * @return the names of those volumes
+     * @throws TargetException if the user lacks the rights, or the server runs again
+     */
+    List<String> releaseVolumes(EnsembleResource ensemble, String pod);
+
     /** Returns the name of the person who uses the command, as far as it is known. */
     String user();
 

@@ -99,6 +99,12 @@ public final class LocalEnsembles implements Ensembles {
         }
     }
 
+    /** A local server has a directory, which is never out of its reach. */
+    @Override
+    public List<String> releaseVolumes(EnsembleResource ensemble, String pod) {
+        return List.of();
+    }
+
     @Override
     public String user() {
         return USER;

@@ -12,6 +12,7 @@ import dev.ensembled.reconciler.spec.model.SafeText;
 import java.time.Clock;
 import java.time.temporal.ChronoUnit;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -134,6 +135,10 @@ public record RolloutRequests(Ensembles ensembles, Clock clock) {
         if (!members.contains(survivor)) {
             throw refused(ensemble.id() + " has no member " + survivor + "; the ids of its members are " + members);
         }
+        if (stranded(ensemble).stream().anyMatch(member -> member.id() == survivor)) {
+            throw refused("member " + survivor + " of " + ensemble.id()
+                    + " cannot reach its volumes: the status names the members that have their data");
+        }
         if (members.size() == 1) {
             throw refused(ensemble.id() + " has only one member, so none has survived: use --backup");
         }
@@ -204,12 +209,29 @@ public record RolloutRequests(Ensembles ensembles, Clock clock) {
         if (memory.rollingBack().isPresent() && memory.canCancel()) {
             throw refused("a rollback of " + ensemble.id() + " is in progress: wait for its end, or use --cancel");
         }
-        if (summary.gate().filter(LOST::contains).isEmpty()) {
+        if (summary.gate().filter(LOST::contains).isPresent()
+                || !stranded(ensemble).isEmpty()) {
+            return;
+        }
+        if (ensemble.status().wasBootstrapped()
+                && ensemble.status().leader() == null
+                && summary.gate().isPresent()) {
+            throw refused(ensemble.id()
+                    + " does not serve, but a quorum of its members may still have their data, or still run."
+                    + " Follow its status, which offers a restore if one is needed: " + summary.reason());
+        } else {
             throw refused(ensemble.id() + " has not lost its data: it is \"" + summary.title()
                     + "\". To replace all of its data with a backup, use --roll-back " + ensemble.id()
                     + "; to bring back a part, use --path; a new ensemble begins with a backup by"
                     + " spec.restore");
         }
+    }
+
+    /** Returns the members that need new PVCs before the data can be restored. */
+    public static List<MemberStatus> stranded(EnsembleResource ensemble) {
+        return ensemble.status().members().stream()
+                .filter(member -> MemberStatus.STRANDED.equals(member.role()))
+                .toList();
     }
 
     /** Refuses what needs servers. */

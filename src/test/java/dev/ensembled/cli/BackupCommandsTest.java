@@ -176,6 +176,19 @@ class BackupCommandsTest {
     }
 
     @Test
+    void restoreWithoutALeaderQuotesTheStatusInsteadOfOfferingARollback() {
+        report(new BackupStatus(List.of(OLD, NEW), null, null, null), Optional.of(Gate.UNKNOWN_MEMBER));
+
+        CommandRun refused = run("restore", "--backup", "latest");
+
+        assertThat(refused.code()).isEqualTo(1);
+        assertThat(refused.err())
+                .contains("does not serve", "Follow its status")
+                .doesNotContain("--roll-back");
+        assertThat(requests().restore()).isEmpty();
+    }
+
+    @Test
     void restoreReplacesOnlyDataThatIsLost() {
         BackupStatus backups = new BackupStatus(List.of(OLD, NEW), null, null, null);
         report(backups, Optional.empty());

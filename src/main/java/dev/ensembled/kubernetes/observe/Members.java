@@ -28,6 +28,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The members of an ensemble: those that have a pod, those that the spec asks for, and those of the committed
@@ -113,15 +115,22 @@ public record Members(
     }
 
     private Instance instance(Pod pod, Server server, List<PersistentVolumeClaim> claims) {
+        List<PersistentVolumeClaim> used =
+                claims.stream().filter(claim -> uses(pod, claim)).toList();
+        Set<String> volumes = used.stream()
+                .flatMap(claim -> Stream.ofNullable(claim.getSpec().getVolumeName()))
+                .collect(Collectors.toSet());
         PodPhase seen = events.explained(pod, PodPhase.of(pod, clock.instant()));
         PodPhase phase = seen.problem() == Problem.UNSCHEDULABLE
-                ? claims.stream()
-                        .filter(claim -> Volumes.isEmpty(claim) && uses(pod, claim))
+                ? used.stream()
+                        .filter(Volumes::isEmpty)
                         .findFirst()
                         .map(claim -> events.explained(seen, claim))
                         .orElse(seen)
-                : seen;
+                : events.explained(pod, seen, volumes);
+        boolean lacksData = PodPhase.isFailedMount(volumes, phase.reason(), phase.message());
         return Instances.of(pod, phase).toBuilder()
+                .problem(lacksData ? Problem.DATA_VOLUME : phase.problem())
                 .moved(log.moved(pod, phase, server))
                 .diagnosis(log.diagnosis(pod, phase, server))
                 .fullness(log.fullness(pod, phase))

@@ -7,10 +7,12 @@ import dev.ensembled.common.LogKey;
 import dev.ensembled.kubernetes.client.ThrottledLookup;
 import dev.ensembled.reconciler.desired.ObjectNames;
 import dev.ensembled.reconciler.observed.Instance.Phase;
+import dev.ensembled.reconciler.observed.Instance.Problem;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -67,6 +69,32 @@ public final class PodEvents {
                         .map(event -> new PodPhase(phase.phase(), event.getReason(), text(event.getMessage())))
                         .orElse(phase)
                 : phase;
+    }
+
+    /**
+     * Returns the phase of a pod whose container has ended, with the reason why it is not started again if one of these volumes cannot be
+     * mounted. After a reboot of its node, the pod shows only how its last container ended.
+     */
+    PodPhase explained(Pod pod, PodPhase phase, Set<String> volumes) {
+        boolean isLate = PodPhase.readiness(pod)
+                .map(PodCondition::getLastTransitionTime)
+                .filter(unready ->
+                        clock.instant().isAfter(Instant.parse(unready).plus(LONG_ENOUGH)))
+                .isPresent();
+        if (phase.phase() != Phase.CRASHED || phase.problem() == Problem.BACK_OFF || !isLate) {
+            return phase;
+        }
+        return newest.ask(pod.getMetadata().getUid() + "/mount", () -> failedMount(volumes, ask(pod.getMetadata())))
+                .filter(event ->
+                        PodPhase.lastStart(pod).filter(at(event)::isAfter).isPresent())
+                .map(event -> new PodPhase(phase.phase(), event.getReason(), event.getMessage()))
+                .orElse(phase);
+    }
+
+    private static Optional<Event> failedMount(Set<String> volumes, List<Event> events) {
+        return latest(events.stream()
+                .filter(event -> PodPhase.isFailedMount(volumes, event.getReason(), text(event.getMessage())))
+                .toList());
     }
 
     /** Adds to the phase of a pod why a claim has no volume: the pod shows neither the claim nor its storage class. */

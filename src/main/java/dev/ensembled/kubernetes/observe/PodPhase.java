@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The phase of a pod, with the reason in the words of Kubernetes.
@@ -73,6 +74,23 @@ public record PodPhase(Phase phase, String reason, String message) {
         return reason.contains("volume") || reason.contains("mount") || reason.contains("attach")
                 ? Problem.VOLUME
                 : Problem.NONE;
+    }
+
+    /** Whether the kubelet reports that one of these PersistentVolumes cannot be mounted; it uses the same reason for Secrets. */
+    static boolean isFailedMount(Set<String> volumes, String reason, String message) {
+        return "FailedMount".equals(reason)
+                && volumes.stream().anyMatch(name -> message.contains("volume \"" + name + "\""));
+    }
+
+    /** Returns when the server's last container was started; empty if none has ended. */
+    static Optional<Instant> lastStart(Pod pod) {
+        return server(Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new))
+                .flatMap(container ->
+                        ContainerEnd.of(container.getState()).or(() -> ContainerEnd.of(container.getLastState())))
+                // The kubelet has no time for a container that its runtime has lost.
+                .map(end -> end.state().getStartedAt() == null
+                        ? Instant.MIN
+                        : Instant.parse(end.state().getStartedAt()));
     }
 
     private static PodPhase leaving(Pod pod, Instant now) {

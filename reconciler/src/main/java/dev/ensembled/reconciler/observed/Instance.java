@@ -138,6 +138,8 @@ public record Instance(
         IMAGE,
         /** A volume cannot be attached or mounted. */
         VOLUME,
+        /** One of the volumes with its data cannot be mounted, as when the disk of its node was wiped. */
+        DATA_VOLUME,
         /** Its process ended repeatedly, and the platform delays the next start longer and longer. */
         BACK_OFF,
         /** Its server last ended because its heap was full. */

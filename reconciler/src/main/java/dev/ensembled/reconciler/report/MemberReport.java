@@ -8,6 +8,7 @@ import dev.ensembled.reconciler.plan.EffectiveState;
 import dev.ensembled.reconciler.rollout.Evidence;
 import dev.ensembled.reconciler.rollout.Situation;
 import dev.ensembled.reconciler.rollout.Stop;
+import dev.ensembled.reconciler.rollout.StrandedMembers;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.MemberStatus;
 import java.util.Locale;
@@ -84,6 +85,8 @@ record MemberReport(Member member, Optional<MemberStatus> last, Situation situat
     private String role() {
         if (member.instance().isEmpty() && Stop.isRecorded(situation)) {
             return MemberStatus.STOPPED;
+        } else if (StrandedMembers.include(situation, member)) {
+            return MemberStatus.STRANDED;
         }
         return member.instance()
                 .filter(instance -> !member.serves() && instance.phase() != Instance.Phase.RUNNING)

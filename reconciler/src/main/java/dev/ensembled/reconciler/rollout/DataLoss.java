@@ -10,12 +10,8 @@ import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Member.HostPort;
 import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.rollout.GateCheck.Closed;
-import dev.ensembled.reconciler.spec.model.BackupStatus;
-import dev.ensembled.reconciler.spec.model.EnsembleStatus.MemberStatus;
 import dev.ensembled.reconciler.spec.model.Requests;
-import dev.ensembled.reconciler.spec.model.Zxid;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -43,7 +39,9 @@ final class DataLoss {
                 }
             }
         }
-        return unrecoverable(situation)
+        return StrandedMembers.of(situation)
+                .flatMap(StrandedMembers::stall)
+                .or(() -> unrecoverable(situation))
                 .or(() -> askedInSpiteOfARemedy(situation))
                 .or(() -> reportedLoss(situation));
     }
@@ -183,6 +181,7 @@ final class DataLoss {
         if (lost.isEmpty() || membershipMayBeReported || quorum.isFormedBy(others)) {
             return Optional.empty();
         }
+        RestoreAdvice advice = new RestoreAdvice(situation, others);
         return Restoration.asked(situation)
                 .or(() -> reportedLoss(situation))
                 .or(() -> Optional.of(new Decision.Stalled(
@@ -199,7 +198,11 @@ final class DataLoss {
                                         : ". The status is lost too, so the membership is unknown: if the last"
                                                 + " change keeps the members that still have data from serving, revert it first")
                                 + restoredHint(situation, lost)
-                                + survivorHint(situation, others) + backupHint(situation, others))));
+                                + advice.fromSurvivor()
+                                + advice.fromBackup(backup -> Requests.command(
+                                        situation.desired().id(),
+                                        Requests.RESTORE,
+                                        newRequest(situation, backup.time()))))));
     }
 
     /**
@@ -222,54 +225,6 @@ final class DataLoss {
                                 && !instance.created().isAfter(reported))
                         .isPresent();
         return situation.counted().stream().anyMatch(isChecking) && !quorumHasItsDataWithout(situation, isChecking);
-    }
-
-    /** The status is not written for each new zxid, so a member may have more than it says. */
-    private static String survivorHint(Situation situation, Set<Integer> others) {
-        // Only a server that runs has shown that it has data: one that is still starting may find a blank disk too.
-        List<Integer> newestFirst = situation.observed().members().stream()
-                .filter(member ->
-                        others.contains(member.id()) && member.server().isNotServing())
-                .map(Member::id)
-                .sorted(Comparator.comparingLong((Integer member) -> lastZxid(situation, member))
-                        .reversed())
-                .toList();
-        if (newestFirst.isEmpty()) {
-            return "";
-        }
-        return ". Or recover from a surviving member ("
-                + newestFirst.stream()
-                        .map(member -> "member " + member
-                                + (lastZxid(situation, member) == 0
-                                        ? " has no zxid on record"
-                                        : " was last seen at zxid 0x" + Long.toHexString(lastZxid(situation, member))))
-                        .collect(joining(", "))
-                + ") with \"ensembled restore " + situation.desired().id().name() + " -n "
-                + situation.desired().id().namespace() + " --from-member " + newestFirst.get(0)
-                + "\"; a survivor may lack the last acknowledged writes";
-    }
-
-    private static long lastZxid(Situation situation, int member) {
-        return situation.observed().status().members().stream()
-                .filter(reported -> reported.id() == member)
-                .mapToLong(MemberStatus::zxidOrZero)
-                .findFirst()
-                .orElse(0);
-    }
-
-    /** How to begin again with the newest backup, where there is one. */
-    private static String backupHint(Situation situation, Set<Integer> others) {
-        return Optional.ofNullable(situation.observed().status().backup())
-                .flatMap(BackupStatus::newest)
-                .map(newest -> ". Otherwise, the ensemble can begin again with its backup of "
-                        + newest.time()
-                        + (newest.zxid() == null ? "" : " at zxid 0x" + Long.toHexString(Zxid.parse(newest.zxid())))
-                        + (newest.znodes() == null ? "" : ", which has " + newest.znodes() + " znodes")
-                        + "; what was written after that time is lost"
-                        + (others.isEmpty() ? "" : ", also the newer writes that a survivor still has") + ": "
-                        + Requests.command(
-                                situation.desired().id(), Requests.RESTORE, newRequest(situation, newest.time())))
-                .orElse("");
     }
 
     /** The same at each cycle, and another one than was handled last. */

@@ -67,7 +67,7 @@ public enum Gate {
     DATA_LOST(
             PEOPLE,
             "enough members have their data again.",
-            "restore the volumes if they still exist. Otherwise recover from a surviving member, or restore the newest backup, which loses every later write."),
+            "restore the volumes or their nodes if they still exist. Otherwise recover from a surviving member, or restore the newest backup, which loses every later write."),
     DATA_BEHIND(
             PEOPLE,
             "the member has that data again, or you have accepted the loss.",

@@ -1,7 +1,5 @@
 package dev.ensembled.reconciler.rollout;
 
-import static java.util.stream.Collectors.joining;
-
 import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Instance.Problem;
 import dev.ensembled.reconciler.observed.Member;
@@ -16,20 +14,35 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A member whose pod cannot be scheduled, since a volume of it was on a node that is deleted. With {@code spec.storage.replacement: Rolling} it gets
- * new volumes, once the node has been gone for the progress deadline and the others are a quorum, and so have all data. It then comes back
- * as any {@linkplain DataLoss member with a blank disk}.
+ * A member that cannot reach its volumes: no node can use them, or its node cannot mount them. If their node is deleted, and with
+ * {@code spec.storage.replacement: Rolling}, it gets new volumes once the node has been gone for the progress deadline and the others are a
+ * quorum, and so have all data. Otherwise a user gives it new ones. It then comes back as any {@linkplain DataLoss member with a blank disk}.
  */
 record LostVolumes(Situation situation, Member member, Instance instance) {
-    /** How the scheduler says that a volume keeps a pod from a node. Only advice depends on it. */
+    /** How the scheduler says that a volume keeps a pod from a node. No step depends on it that a user has not asked for. */
     private static final Pattern VOLUME_AFFINITY = Pattern.compile("(?i)volume('s)? node affinity");
 
     static final String DOCS = " (docs/nodes.md#recover-from-a-dead-node)";
 
     static Optional<LostVolumes> of(Situation situation, Member member) {
         return member.instance()
-                .filter(instance -> instance.problem() == Problem.UNSCHEDULABLE)
-                .map(instance -> new LostVolumes(situation, member, instance));
+                .map(instance -> new LostVolumes(situation, member, instance))
+                .filter(LostVolumes::areOutOfReach);
+    }
+
+    private boolean areOutOfReach() {
+        return isUnmounted()
+                || (instance.problem() == Problem.UNSCHEDULABLE
+                        && (isNodeDeleted()
+                                || VOLUME_AFFINITY.matcher(instance.message()).find()));
+    }
+
+    private boolean isUnmounted() {
+        return instance.problem() == Problem.DATA_VOLUME;
+    }
+
+    boolean isNodeDeleted() {
+        return node().isPresent();
     }
 
     /** Returns the rebuild of the next member; empty if none is due. */
@@ -53,10 +66,15 @@ record LostVolumes(Situation situation, Member member, Instance instance) {
     }
 
     /** A claim without a volume holds no data, and stays. */
-    private List<String> claims(boolean lost) {
+    List<String> boundClaims() {
         return volumes()
                 .filter(volume -> volume.capacityBytes() > 0)
                 .map(Volume::claim)
+                .toList();
+    }
+
+    private List<String> claims(boolean lost) {
+        return boundClaims().stream()
                 .filter(claim -> situation.observed().topology().lost().containsKey(claim) == lost)
                 .toList();
     }
@@ -94,27 +112,41 @@ record LostVolumes(Situation situation, Member member, Instance instance) {
         return node().map(node -> "its volume is on node " + node.name() + ", which no longer exists");
     }
 
-    /** Returns what a person does; empty unless a volume keeps the pod from being scheduled. */
+    /** Returns what a user does. */
     Optional<String> advice() {
-        boolean isGone = node().isPresent();
-        if (!isGone && !VOLUME_AFFINITY.matcher(instance.message()).find()) {
-            return Optional.empty();
-        }
-        String uncordon = isGone
-                ? ""
-                : "Its volume binds it to a node or zone: uncordon or repair that node, or push a fix or a revert if the pod no longer fits there. ";
+        String repair = repair();
         if (!situation.hasQuorumWithout(member.id())) {
-            return Optional.of(uncordon + "Do not delete its PVCs: the others are not a quorum, so its volume may hold"
-                    + " the only copy of a write. Bring back the node or the other members, or restore a backup"
-                    + DOCS);
-        } else if (isGone && isAutomatic()) {
+            return Optional.of(repair
+                    + StrandedMembers.of(situation)
+                            .map(StrandedMembers::advice)
+                            .orElse(
+                                    "Do not delete its PVCs: the others are not a quorum, so its volume may hold the only"
+                                            + " copy of a write. Bring back its volume or the other members" + DOCS));
+        } else if (isNodeDeleted() && isAutomatic()) {
             return held().map(held -> "It is not rebuilt because " + held);
         }
-        String kubectl = "kubectl -n " + situation.desired().id().namespace() + " delete ";
-        return Optional.of(uncordon + (isGone ? "The" : "If the node is gone for good, the")
-                + " others have all data, so give it new volumes: " + kubectl + "pvc "
-                + volumes().map(Volume::claim).collect(joining(" ")) + " --wait=false && " + kubectl + "pod "
-                + instance.name()
-                + (isGone ? ". With spec.storage.replacement: Rolling, ensembled does that itself" : "") + DOCS);
+        String condition =
+                isNodeDeleted() ? "The" : "If the " + (isUnmounted() ? "volume" : "node") + " is gone for good, the";
+        return Optional.of(repair + condition + " others have all data, so give it new volumes: "
+                + deletion(situation, volumes().map(Volume::claim).toList(), List.of(instance.name()))
+                + (isNodeDeleted() ? ". With spec.storage.replacement: Rolling, ensembled does that itself" : "")
+                + DOCS);
+    }
+
+    private String repair() {
+        if (isUnmounted()) {
+            return "Repair the volume on node " + instance.location().orElse("")
+                    + (situation.isTested(instance.revision()) ? ". " : ", or revert the push that added it. ");
+        }
+        return isNodeDeleted()
+                ? ""
+                : "Its volume binds it to a node or zone: uncordon or repair that node, or push a fix or a revert if the pod no longer fits there. ";
+    }
+
+    /** Returns the command after which these pods come back with new PVCs. */
+    static String deletion(Situation situation, List<String> claims, List<String> pods) {
+        String delete = "kubectl -n " + situation.desired().id().namespace() + " delete ";
+        return delete + "pvc " + String.join(" ", claims) + " --wait=false && " + delete + "pod "
+                + String.join(" ", pods);
     }
 }

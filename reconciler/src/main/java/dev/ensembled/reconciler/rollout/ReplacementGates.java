@@ -197,7 +197,8 @@ final class ReplacementGates {
     private static boolean cannotStart(Member other) {
         return other.instance()
                 .filter(pending -> pending.phase() == Phase.PENDING)
-                .filter(pending -> pending.problem() != Problem.UNSCHEDULABLE && pending.problem() != Problem.VOLUME)
+                .filter(pending -> !EnumSet.of(Problem.UNSCHEDULABLE, Problem.VOLUME, Problem.DATA_VOLUME)
+                        .contains(pending.problem()))
                 .isPresent();
     }
 

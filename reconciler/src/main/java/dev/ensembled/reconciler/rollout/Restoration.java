@@ -173,6 +173,10 @@ final class Restoration {
             return ending.get();
         }
         Filling filling = situation.observed().backups().filling();
+        Optional<Decision> stranded = StrandedMembers.duringRestore(situation);
+        if (stranded.isPresent() && filling.state() != Filling.State.DONE) {
+            return stranded.get();
+        }
         boolean untouched = situation.observed().status().memory().canCancel();
         return switch (filling.state()) {
             case NOT_BEGUN ->

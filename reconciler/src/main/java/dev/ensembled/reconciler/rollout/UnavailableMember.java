@@ -277,7 +277,7 @@ final class UnavailableMember {
         }
         return switch (instance.phase()) {
             case PENDING -> notStarting(instance.problem());
-            case CRASHED -> Gate.MEMBER_CRASHING;
+            case CRASHED -> instance.problem() == Problem.DATA_VOLUME ? Gate.MEMBER_VOLUME : Gate.MEMBER_CRASHING;
             default ->
                 member.serves()
                         ? Gate.MEMBER_NOT_READY
@@ -289,7 +289,7 @@ final class UnavailableMember {
         return switch (problem) {
             case UNSCHEDULABLE -> Gate.MEMBER_UNSCHEDULABLE;
             case IMAGE -> Gate.MEMBER_IMAGE;
-            case VOLUME -> Gate.MEMBER_VOLUME;
+            case VOLUME, DATA_VOLUME -> Gate.MEMBER_VOLUME;
             case NONE, BACK_OFF, HEAP_FULL, MEMORY_LIMIT -> Gate.MEMBER_NOT_STARTING;
         };
     }

@@ -9,9 +9,15 @@ import dev.ensembled.reconciler.observed.Instance.Problem;
 import dev.ensembled.reconciler.observed.Topology;
 import dev.ensembled.reconciler.observed.Topology.LostNode;
 import dev.ensembled.reconciler.observed.Volume;
+import dev.ensembled.reconciler.report.StatusReport;
+import dev.ensembled.reconciler.spec.model.Backup;
+import dev.ensembled.reconciler.spec.model.BackupStatus;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.MemberStatus;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** A member whose local volume was on a node that is deleted. */
@@ -33,6 +39,63 @@ class LostVolumesTest {
                 .scene()
                 .volume(Volume.of("data-kafka-1", "data", 2, SIZE, SIZE))
                 .topology(lostSince(Scene.LONG_AGO));
+    }
+
+    /** The node of member 2 cannot mount its volume. */
+    static Scene unmounted() {
+        return stranded(3)
+                .topology(Topology.UNKNOWN)
+                .member(2)
+                .pending(Problem.DATA_VOLUME, "FailedMount")
+                .saying(
+                        "MountVolume.NewMounter initialization failed for volume \"pvc-2\" : path \"/mnt/pvc-2\" does not exist")
+                .on("node-2", "")
+                .scene()
+                .testedOnOld();
+    }
+
+    /** Only member 3 runs, and there is a backup. */
+    static Scene twoNodesGone() {
+        BackupStatus backups = new BackupStatus(
+                List.of(new Backup("2026-01-01T03:00:00Z", "0x100000007", 12L, 1L, 1L, "3.9.5", null)),
+                null,
+                null,
+                null);
+        Scene scene = stranded(3)
+                .ledByNobody()
+                .member(1)
+                .pending(Problem.UNSCHEDULABLE, "Unschedulable")
+                .saying("0/1 nodes are available: 1 node(s) didn't match PersistentVolume's node affinity")
+                .scene()
+                .volume(Volume.of("data-kafka-0", "data", 1, SIZE, SIZE))
+                .topology(new Topology(
+                        List.of(),
+                        Map.of(),
+                        Map.of(
+                                "data-kafka-0",
+                                new LostNode("node-1", Scene.NOW),
+                                "data-kafka-1",
+                                new LostNode("node-2", Scene.NOW))))
+                .backups(backups);
+        return scene.reported(report(scene));
+    }
+
+    private static EnsembleStatus report(Scene scene) {
+        return StatusReport.of(
+                scene.observed().status(),
+                scene.desired(),
+                scene.observed(),
+                decide(scene),
+                Optional.empty(),
+                Scene.NOW);
+    }
+
+    @Test
+    void statusMarksMembersAsStrandedOnlyWithoutAQuorumOfData() {
+        assertThat(report(twoNodesGone()).members())
+                .extracting(MemberStatus::role)
+                .startsWith("stranded", "stranded");
+        assertThat(report(stranded(3)).members()).extracting(MemberStatus::role).doesNotContain("stranded");
     }
 
     static Scene rolling(int voters) {

@@ -9,6 +9,7 @@ import dev.ensembled.reconciler.observed.Topology;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.MemberStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Memory;
+import dev.ensembled.reconciler.spec.model.Requests;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -149,6 +150,14 @@ final class UnavailableMessages {
                 ClosedGate.of(
                         "The node of a local volume has just been deleted, with a rolling replacement",
                         LostVolumesTest.rolling(3).topology(LostVolumesTest.lostSince(JUST_NOW))),
+                ClosedGate.of("A node has returned without the directory of a volume", LostVolumesTest.unmounted()),
+                ClosedGate.of("The nodes of two voters are deleted", LostVolumesTest.twoNodesGone()),
+                ClosedGate.of(
+                        "The same, after a recovery was requested",
+                        LostVolumesTest.twoNodesGone().requests(Requests.NONE.with(Requests.RESTORE, "member-3"))),
+                ClosedGate.of(
+                        "The same, if nodes cannot be read",
+                        LostVolumesTest.twoNodesGone().topology(Topology.UNKNOWN)),
                 ClosedGate.of(
                         "An image cannot be pulled",
                         second().pending(Problem.IMAGE, "ErrImagePull")

@@ -8,7 +8,6 @@ import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Member.HostPort;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.plan.Plan;
-import dev.ensembled.reconciler.plan.RestartReason;
 import dev.ensembled.reconciler.rollout.Gate;
 import dev.ensembled.reconciler.rollout.Step;
 import dev.ensembled.reconciler.rollout.StepKind;
@@ -171,7 +170,19 @@ final class ModelPlatform implements Platform, SanityTest {
 
             @Override
             public Outcome visit(Step.ReplaceVolumes step) {
-                throw new AssertionError("no spec of a history replaces volumes");
+                if (!step.retained().isEmpty()) {
+                    return new Outcome.Blocked(Gate.VOLUME_REPLACEMENT, "the old volumes would be deleted");
+                }
+                ModelMember member = cluster.member(step.member());
+                Outcome evicted = restart(
+                        new Step.Restart(step.member(), step.instance(), step.leader(), step.reasons()),
+                        Plan.of(desired, observed));
+                if (evicted.isApplied()) {
+                    oracle.nodes.beforeMove(member);
+                    cluster.trace("ensembled moves the volume of member " + member.id);
+                    cluster.nodes.replaceVolume(member);
+                }
+                return evicted;
             }
 
             @Override
@@ -293,7 +304,7 @@ final class ModelPlatform implements Platform, SanityTest {
         if (refusal.isPresent()) {
             return new Outcome.Blocked(Gate.BUDGET, refusal.get());
         }
-        if (step.reasons().contains(RestartReason.REBALANCE)) {
+        if (step.rebalances()) {
             oracle.nodes.rebalanced();
         }
         stop(member, "evicts");

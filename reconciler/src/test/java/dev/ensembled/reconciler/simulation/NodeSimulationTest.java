@@ -31,6 +31,8 @@ class NodeSimulationTest {
     private static final long HISTORIES = Long.getLong("simulation.nodeHistories", 30);
     private static final String EVICTS = "ensembled evicts";
     private static final String REBUILDS = "ensembled rebuilds";
+    private static final String MOVES = "ensembled moves the volume";
+    private static final String RESTORED = "event: start the servers with the restored data";
     private static final Event END = at(500_000, EventType.PASS_TIME);
 
     /** Leaves two voters on one node. The pod's progress deadline ends before 75 s, and that of the drain at 80 s. */
@@ -48,6 +50,10 @@ class NodeSimulationTest {
         return new Event(time, EventType.DELETE_NODE, node, duration);
     }
 
+    private static Event lose(long time, int node) {
+        return new Event(time, EventType.DELETE_NODE_WITHOUT_SUCCESSOR, node, 0);
+    }
+
     private static History history(int voters, Event... events) {
         List<Event> all = new ArrayList<>(List.of(events));
         all.add(END);
@@ -56,7 +62,11 @@ class NodeSimulationTest {
 
     /** Returns the trace of a history in which every invariant has held. */
     private static String run(int voters, Event... events) {
-        Simulation.Verdict verdict = Simulation.run(history(voters, events), Mutation.NONE, true);
+        return run(history(voters, events));
+    }
+
+    private static String run(History history) {
+        Simulation.Verdict verdict = Simulation.run(history, Mutation.NONE, true);
         String trace = verdict.trace().stream()
                 .filter(line -> !line.contains("ensembled decides"))
                 .collect(joining("\n"));
@@ -168,6 +178,115 @@ class NodeSimulationTest {
     }
 
     @Test
+    void memberIsRebuiltAtOnceAndMovesWhenTheNextNodeComes() {
+        String trace = run(3, lose(10_000, 1), at(200_000, EventType.ADD_NODE));
+
+        assertThat(trace).containsSubsequence(REBUILDS, "add a node", MOVES).containsOnlyOnce(MOVES);
+        assertThat(lastPlacement(trace)).containsExactlyInAnyOrder("node-2", "node-3", "node-4");
+    }
+
+    @Test
+    void clusterWithTooFewNodesKeepsItsThreeVoters() {
+        String trace = run(3, lose(10_000, 1));
+
+        assertThat(trace).containsOnlyOnce(REBUILDS).doesNotContain(MOVES);
+        assertThat(lastPlacement(trace)).doesNotContain("none");
+    }
+
+    @Test
+    void moveLosesNothingWhereverTheDaemonIsKilled() {
+        for (int boundary = 1; boundary <= 30; boundary++) {
+            String trace = run(
+                    3,
+                    lose(10_000, 1),
+                    at(200_000, EventType.ADD_NODE),
+                    new Event(200_000, EventType.KILL_DAEMON_AT_BOUNDARY, boundary, 0));
+            assertThat(trace).as("boundary %d", boundary).containsOnlyOnce(MOVES);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"RESTORE_BACKUP", "RECOVER"})
+    void ensembleIsRestoredAfterTwoNodesAreGoneAndSpreadWhenOthersCome(EventType request) {
+        List<Event> events = List.of(
+                lose(30_000, 1),
+                lose(30_000, 2),
+                new Event(60_000, request, 3, 0),
+                at(70_000, EventType.FOLLOW_ADVICE),
+                at(150_000, EventType.ADD_NODE),
+                new Event(150_000, EventType.ADD_NODE, 2, 0),
+                END);
+
+        String trace = run(new History(1, 3, 0, false, true, events));
+
+        assertThat(trace)
+                .containsSubsequence("gives member 1", "gives member 2", RESTORED)
+                .doesNotContain(REBUILDS);
+        assertThat(lastPlacement(trace)).contains("node-3").doesNotContain("none");
+        assertThat(trace).contains(MOVES);
+    }
+
+    @Test
+    void statusAdvisesNoDeletionWithoutAQuorumUnlessARestoreIsRequested() {
+        assertThat(run(3, lose(10_000, 1), lose(10_000, 2), at(200_000, EventType.FOLLOW_ADVICE)))
+                .doesNotContain("gives member");
+    }
+
+    @Test
+    void requestIsDroppedIfTheNodesReturnFirst() {
+        assertThat(run(
+                        3,
+                        delete(10_000, 1, 100_000),
+                        delete(10_000, 2, 100_000),
+                        new Event(60_000, EventType.RECOVER, 3, 0)))
+                .doesNotContain("fills the volumes");
+    }
+
+    @Test
+    void restoreWaitsForAStrandedMemberAlthoughTheOthersAreBlank() {
+        String trace = run(
+                5,
+                new Event(10_000, EventType.DELETE_VOLUMES, 3, 0),
+                lose(10_000, 4),
+                new Event(100_000, EventType.RECOVER, 5, 0),
+                at(150_000, EventType.FOLLOW_ADVICE));
+
+        assertThat(trace).containsSubsequence("gives member 4", "fills the volumes", RESTORED);
+    }
+
+    @Test
+    void restoreContinuesByTheAdviceIfANodeIsDeletedMeanwhile() {
+        List<Event> events = List.of(
+                new Event(20_000, EventType.DELETE_VOLUMES, 2, 0),
+                at(60_000, EventType.RESTORE_BACKUP),
+                lose(63_000, 3),
+                at(150_000, EventType.FOLLOW_ADVICE),
+                END);
+
+        assertThat(run(new History(1, 3, 0, false, true, events)))
+                .containsSubsequence("stop all servers", "delete node 3", "gives member 3", RESTORED);
+    }
+
+    @Test
+    void memberWhoseDirectoryIsGoneReturnsByTheAdvice() {
+        String trace = run(3, at(10_000, EventType.LOSE_DIRECTORY), at(100_000, EventType.FOLLOW_ADVICE));
+
+        assertThat(trace).containsSubsequence("gives member 1", "permits member 1 to start: JOIN");
+    }
+
+    @Test
+    void ensembleIsRecoveredAfterTwoDirectoriesAreGone() {
+        String trace = run(
+                3,
+                at(10_000, EventType.LOSE_DIRECTORY),
+                new Event(10_000, EventType.LOSE_DIRECTORY, 2, 0),
+                new Event(30_000, EventType.RECOVER, 3, 0),
+                at(40_000, EventType.FOLLOW_ADVICE));
+
+        assertThat(trace).containsSubsequence("gives member 1", "gives member 2", RESTORED);
+    }
+
+    @Test
     void rebuildThatIsEarlyOrPausedIsDetected() {
         assertThat(violation(
                         observed -> {
@@ -207,7 +326,10 @@ class NodeSimulationTest {
         if (random.nextBoolean()) {
             // A rolling replacement would also shrink the volumes after a revert, which the model cannot.
             events.removeIf(event -> event.type() == EventType.PUSH_STORAGE);
-            events.add(delete(5_000 + random.nextLong(60_000), 1 + random.nextInt(3), 0));
+            long time = 5_000 + random.nextLong(60_000);
+            int node = 1 + random.nextInt(3);
+            events.add(lose(time, node));
+            events.add(new Event(time + (random.nextBoolean() ? 0 : 150_000), EventType.ADD_NODE, node, 0));
         } else if (random.nextBoolean()) {
             events.add(at(random.nextLong(120_000), EventType.FILL_NODES));
         }

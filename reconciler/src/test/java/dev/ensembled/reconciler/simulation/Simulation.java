@@ -50,15 +50,15 @@ final class Simulation {
     private Simulation(History history, Mutation mutation, boolean tracing) {
         this.history = history;
         this.cluster = new ModelCluster(history.seed(), tracing);
-        if (history.has(EventType.CORDON_AND_DRAIN) || history.has(EventType.DELETE_NODE)) {
-            cluster.nodes.create(history.voters() + history.observers(), history.has(EventType.DELETE_NODE));
+        if (history.has(EventType.CORDON_AND_DRAIN) || history.hasLocalVolumes()) {
+            cluster.nodes.create(history.voters() + history.observers(), history.hasLocalVolumes());
         }
         this.calls = new RemoteCalls(cluster);
         this.store = new ModelStore(
                 cluster,
                 calls,
                 PushedSpec.first(history.voters(), history.observers(), history.backups()),
-                history.has(EventType.DELETE_NODE));
+                history.hasLocalVolumes());
         this.source = new ModelSource(store, mutation.acceptor());
         this.faults = new FaultInjector(cluster, store);
         this.histories = new HistoryChecker(store, history);

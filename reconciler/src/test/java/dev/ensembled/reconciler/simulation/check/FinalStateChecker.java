@@ -115,7 +115,9 @@ public final class FinalStateChecker {
             // Such a leader cannot remove a lost member, and is not restarted while a member is down.
             case RECONFIGURATION -> hasNonCommittingLeader() || leaderRefusesPassword();
             case DATA_BEHIND -> history.has(EventType.RESTORE_OLD_BACKUP);
-            case DATA_LOST -> !isMajority(member -> member.disk.isUsable()) || isMembershipUnknown(stalled);
+            case DATA_LOST ->
+                !isMajority(member -> member.disk.isUsable() && cluster.nodes.canUseVolumeOf(member))
+                        || isMembershipUnknown(stalled);
             case MEMBER_DATA ->
                 any(member -> !member.disk.isUsable())
                         && (isPaused() || !cluster.peers.commits() || isBlockedByUnreadableMember(stalled));
@@ -126,10 +128,14 @@ public final class FinalStateChecker {
                                 && ((cannotMoveLeader() && !mustBeReplaced())
                                         || history.has(EventType.RESTORE_OLD_BACKUP)));
             case UNKNOWN_MEMBER, STOP -> any(this::isOnDownNode);
-            case RESTORE -> any(this::isOnDownNode) || recoversFromALostDisk();
+            case RESTORE ->
+                any(this::isOnDownNode)
+                        || any(member -> cluster.nodes.lostBy(member).isPresent())
+                        || recoversFromALostDisk();
             case MEMBER_UNSCHEDULABLE ->
                 any(member -> cluster.nodes.lostBy(member).isPresent())
                         && (isPaused() || !cluster.peers.commits() || isBlockedByUnreadableMember(stalled));
+            case MEMBER_VOLUME -> any(member -> member.disk.isUnmountable);
             case VOLUME_GROWTH -> any(member -> member.disk.failsToGrow() && !isUpToDate(member));
             case EFFECTIVE_STATE -> any(member -> member.template.image().equals(ModelTemplate.MISLABELED_IMAGE));
             case MEMBER_IMAGE -> any(member -> !member.template.canStart()) && isStuckAtBadRevision(stalled);

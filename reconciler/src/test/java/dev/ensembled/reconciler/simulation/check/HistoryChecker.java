@@ -59,6 +59,8 @@ public final class HistoryChecker {
             return Optional.of(restart.instance());
         } else if (step instanceof Step.Rebuild rebuild) {
             return Optional.of(rebuild.instance());
+        } else if (step instanceof Step.ReplaceVolumes move) {
+            return Optional.of(move.instance());
         }
         return step instanceof Step.Replace replace ? Optional.of(replace.instance()) : Optional.empty();
     }

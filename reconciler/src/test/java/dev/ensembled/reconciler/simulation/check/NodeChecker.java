@@ -33,6 +33,11 @@ public final class NodeChecker {
         require(tried.add(cluster.nodes.placement()), "rebalancing in a loop");
     }
 
+    /** Rule 9: the model's volumes are deleted with their PVCs. */
+    public void beforeMove(ModelMember member) {
+        require(member.disk.wasEmptied, "deletion of the original volume of member " + member.id);
+    }
+
     /** Rule 9. */
     void beforeRebuild(ModelMember member, ClusterState state, Invariants invariants) {
         String rebuild = "rebuild of member " + member.id;

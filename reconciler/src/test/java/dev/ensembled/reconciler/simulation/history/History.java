@@ -54,6 +54,13 @@ public record History(long seed, int voters, int observers, boolean bootstraps, 
         return events.stream().anyMatch(event -> event.type() == type);
     }
 
+    /** Whether volumes are tied to nodes, and the spec lets ensembled replace them. */
+    public boolean hasLocalVolumes() {
+        return has(EventType.DELETE_NODE)
+                || has(EventType.DELETE_NODE_WITHOUT_SUCCESSOR)
+                || has(EventType.LOSE_DIRECTORY);
+    }
+
     int members() {
         return voters + observers;
     }

@@ -31,6 +31,11 @@ public final class Disk {
     /** The node of a local volume. */
     Optional<ModelNodes.Node> node = Optional.empty();
 
+    /** The directory of a local volume is gone, so no container starts. */
+    public boolean isUnmountable;
+    /** Whether the data that the member was created with is gone. */
+    public boolean wasEmptied;
+
     Content content = Content.NOTHING;
     public long zxid;
     /** The least epoch with which a leader begins that has this data. */
@@ -84,6 +89,7 @@ public final class Disk {
         loadFailed = false;
         joining = false;
         if (replacement == Content.NOTHING) {
+            wasEmptied = true;
             membership = NO_MEMBERS;
             zxid = 0;
             logIsOnOwnVolume = false;

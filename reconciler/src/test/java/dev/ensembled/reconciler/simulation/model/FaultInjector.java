@@ -5,10 +5,14 @@ import dev.ensembled.reconciler.simulation.history.Event;
 import dev.ensembled.reconciler.simulation.history.EventType.Category;
 import dev.ensembled.reconciler.simulation.model.Disk.Content;
 import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Applies the faults of a history to the cluster. */
 public final class FaultInjector {
     private static final long BACK_OFF_MS = 3_000;
+    private static final Pattern DELETE_CLAIMS = Pattern.compile("delete pvc (.*?) --wait=false");
     private final ModelCluster cluster;
     private final ModelStore store;
 
@@ -42,6 +46,7 @@ public final class FaultInjector {
             case RECONFIGURE_EXTERNALLY -> cluster.reconfigurer.recommit(member, event.duration());
             case TAKE_NODE_DOWN -> takeNodeDown(member, until);
             case LOSE_NODE -> takeNodeDown(member, ModelMember.NEVER);
+            case LOSE_DIRECTORY -> loseDirectory(member);
             case DRAIN_NODE -> member.drainUntil = until;
             case REJECT_POD -> {
                 member.podRejectedUntil = Math.max(member.podRejectedUntil, until);
@@ -58,6 +63,27 @@ public final class FaultInjector {
                 cluster.pods.crash(member, BACK_OFF_MS);
             }
             default -> throw new IllegalArgumentException("not a fault of a member: " + event);
+        }
+    }
+
+    private void loseDirectory(ModelMember member) {
+        if (member.exists && member.phase == Phase.RUNNING && !cluster.peers.bootstrapping()) {
+            member.disk.isUnmountable = true;
+            cluster.pods.crash(member, BACK_OFF_MS);
+            member.disk.replaceContent(Content.NOTHING);
+        }
+    }
+
+    private void followAdvice() {
+        Matcher command = DELETE_CLAIMS.matcher(
+                Objects.requireNonNullElse(store.status().rollout().reason(), ""));
+        List<String> claims = command.find() ? List.of(command.group(1).split(" ", -1)) : List.of();
+        for (ModelMember member : cluster.members) {
+            if (claims.contains(member.disk.volume().claim())) {
+                cluster.trace("the user gives member " + member.id + " a new volume");
+                cluster.nodes.replaceVolume(member);
+                cluster.pods.terminate(member);
+            }
         }
     }
 
@@ -137,6 +163,9 @@ public final class FaultInjector {
             case RESTORE_BLANK_PODS_WITHOUT_STATUS -> restoreNamespace(true, true);
             case CORDON_AND_DRAIN -> cluster.nodes.drain(event.member(), cluster.now() + event.duration());
             case DELETE_NODE -> cluster.nodes.delete(event.member(), event.duration());
+            case DELETE_NODE_WITHOUT_SUCCESSOR -> cluster.nodes.deleteUntil(event.member(), ModelMember.NEVER);
+            case ADD_NODE -> cluster.nodes.addBeside(event.member());
+            case FOLLOW_ADVICE -> followAdvice();
             case FILL_NODES -> cluster.nodes.fill();
             case PASS_TIME -> {}
             case STOP_DNS -> cluster.stopDns(event.duration());

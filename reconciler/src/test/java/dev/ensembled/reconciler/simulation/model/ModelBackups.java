@@ -178,6 +178,9 @@ public final class ModelBackups implements BackupJobs {
             long due = Math.min(members.size(), (cluster.now() - job.since) / VOLUME_MS);
             while (job.filled < due) {
                 cluster.ensureMembers(members.get(job.filled));
+                if (!cluster.nodes.canUseVolumeOf(cluster.member(members.get(job.filled)))) {
+                    return;
+                }
                 cluster.log.restore(cluster.member(members.get(job.filled)), job.zxid, job.step);
                 job.filled++;
                 partlyFilled = !job.isDone();

@@ -240,6 +240,9 @@ public final class ModelMember {
     }
 
     private Problem problem() {
+        if (disk.isUnmountable && !unschedulable && (phase == Phase.PENDING || phase == Phase.CRASHED)) {
+            return Problem.DATA_VOLUME;
+        }
         return switch (phase) {
             case PENDING -> unschedulable ? Problem.UNSCHEDULABLE : template.canStart() ? Problem.NONE : Problem.IMAGE;
             case CRASHED -> Problem.BACK_OFF;

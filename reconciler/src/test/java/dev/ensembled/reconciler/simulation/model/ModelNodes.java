@@ -91,22 +91,38 @@ public final class ModelNodes {
     }
 
     void drain(int number, long until) {
-        Node node = nodes.get((number - 1) % nodes.size());
+        Node node = node(number);
         node.cordonedUntil = Math.max(node.cordonedUntil, until);
         membersOn(node).forEach(member -> member.drainUntil = until);
     }
 
     /** Deletes a node with its pods. It registers again with its disks after this time; with 0, a new node takes its place. */
     void delete(int number, long duration) {
-        Node node = nodes.get((number - 1) % nodes.size());
-        if (!exists(node) || cluster.peers.bootstrapping()) {
+        if (duration == 0 && canBeDeleted(node(number))) {
+            addBeside(number);
+        }
+        deleteUntil(number, duration == 0 ? ModelMember.NEVER : cluster.now() + duration);
+    }
+
+    void addBeside(int number) {
+        nodes.add(new Node(nodes.size() + 1, node(number).zone));
+    }
+
+    private Node node(int number) {
+        return nodes.get((number - 1) % nodes.size());
+    }
+
+    private boolean canBeDeleted(Node node) {
+        return exists(node) && !cluster.peers.bootstrapping();
+    }
+
+    void deleteUntil(int number, long until) {
+        Node node = node(number);
+        if (!canBeDeleted(node)) {
             return;
         }
         node.deletedAt = cluster.now();
-        node.deletedUntil = duration == 0 ? ModelMember.NEVER : cluster.now() + duration;
-        if (duration == 0) {
-            nodes.add(new Node(nodes.size() + 1, node.zone));
-        }
+        node.deletedUntil = until;
         for (ModelMember member : membersOn(node)) {
             member.setMode(ModelMember.Mode.OFF, cluster.now());
             cluster.pods.terminate(member);
@@ -135,8 +151,14 @@ public final class ModelNodes {
         return member.disk.node.filter(node -> !exists(node));
     }
 
+    public boolean canUseVolumeOf(ModelMember member) {
+        return lostBy(member).isEmpty() && !member.disk.isUnmountable;
+    }
+
     /** Gives a member another volume, on no node yet. */
     public void replaceVolume(ModelMember member) {
+        member.setMode(ModelMember.Mode.OFF, cluster.now());
+        member.disk.isUnmountable = false;
         member.disk.node = Optional.empty();
         member.disk.replaceContent(Disk.Content.NOTHING);
     }
@@ -153,6 +175,7 @@ public final class ModelNodes {
             return Topology.UNKNOWN;
         }
         Map<Integer, Set<String>> reachable = new HashMap<>();
+        Map<String, String> local = new HashMap<>();
         Map<String, LostNode> lost = new HashMap<>();
         for (ModelMember member : cluster.members) {
             reachable.put(
@@ -161,13 +184,14 @@ public final class ModelNodes {
                             .filter(node -> reaches(member, node))
                             .map(node -> node.name)
                             .collect(Collectors.toSet()));
+            member.disk.node.ifPresent(node -> local.put(member.disk.volume().claim(), node.name));
             lostBy(member)
                     .ifPresent(node -> lost.put(
                             member.disk.volume().claim(),
                             new LostNode(node.name, Instant.ofEpochMilli(node.deletedAt))));
         }
         return new Topology(
-                nodes.stream().filter(this::exists).map(this::observed).toList(), reachable, lost);
+                nodes.stream().filter(this::exists).map(this::observed).toList(), reachable, local, lost, List.of());
     }
 
     private Topology.Node observed(Node node) {

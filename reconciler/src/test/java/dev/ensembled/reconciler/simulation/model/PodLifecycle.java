@@ -68,6 +68,9 @@ public final class PodLifecycle {
             return;
         }
         member.podActionAt = ModelMember.NEVER;
+        if (member.disk.isUnmountable && member.phase != Phase.TERMINATING) {
+            return;
+        }
         switch (member.phase) {
             case PENDING -> {
                 member.disk.mount();
