@@ -1,5 +1,4 @@
 package dev.ensembled.kubernetes.observe;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +13,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterNodesTest {
     private static final KubernetesSerialization YAML = new KubernetesSerialization();
@@ -43,7 +43,8 @@ class ClusterNodesTest {
     }
 
     private static ClusterNodes list(ClusterNodes before, Instant time, Node... nodes) {
-        return before.followedBy(List.of(nodes).stream().map(node -> before.next(node, time)).toList(), time);
+        return before.followedBy(
+                List.of(nodes).stream().map(node -> before.next(node, time)).toList(), time);
     }
 
     private static NodeSelector selector(String expression) {
