@@ -57,13 +57,14 @@ final class Reconfiguration {
 
     /**
      * Returns the step by which a learner joins; empty if there is none, or if something else has to come first. It does not wait for restarts that
-     * are not released.
+     * are not released, or are rejected.
      */
     static Optional<Decision> join(Situation situation) {
         Optional<Member> leader = situation.observed().leader();
         Optional<Membership> committed = situation.membership();
-        boolean waits =
-                situation.plan().hasServersOfFormerOwner() || (situation.isReleased() && restartsComeFirst(situation));
+        boolean restartsFollow =
+                situation.isReleased() && Rejection.stalling(situation).isEmpty();
+        boolean waits = situation.plan().hasServersOfFormerOwner() || (restartsFollow && restartsComeFirst(situation));
         if (leader.isEmpty() || committed.isEmpty() || waits) {
             return Optional.empty();
         }

@@ -60,6 +60,22 @@ class BlockedRepairSimulationTest {
     }
 
     @Test
+    void memberRejoinsAlthoughTheRestartsOfARotationAreRejected() {
+        History history = new History(
+                3527,
+                5,
+                0,
+                false,
+                false,
+                List.of(
+                        new Event(10_000, EventType.REJECT_EVICTION, 1, 0),
+                        new Event(33_072, EventType.HOLD_DELETED_CLAIM, 5, 4_187),
+                        new Event(41_144, EventType.PUSH_PASSWORD_ROTATION, 1, 0)));
+
+        assertThat(run(history)).contains("join member 5 as a voter");
+    }
+
+    @Test
     void lostPodsReturnWhileTheFirstRestartForALogVolumeIsBlocked() {
         History history = history(
                 3,
