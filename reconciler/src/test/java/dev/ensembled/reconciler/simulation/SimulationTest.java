@@ -60,7 +60,9 @@ class SimulationTest {
     void mutationIsDetected(Mutation mutation) throws IOException {
         HistoryRunner runner = new HistoryRunner(mutation);
         DetectingSeeds seeds = new DetectingSeeds();
-        Optional<History> detecting = seeds.of(mutation).filter(runner::fails);
+        HistoryRunner unchanged = new HistoryRunner(Mutation.NONE);
+        Optional<History> detecting =
+                seeds.of(mutation).filter(runner::fails).filter(history -> !unchanged.fails(history));
         if (detecting.isEmpty() && Boolean.getBoolean("golden.update")) {
             detecting = runner.firstFailing(1, SEARCHED);
             if (detecting.isPresent()) {

@@ -39,7 +39,14 @@ public final class LivenessChecker {
         // After the loss of the Secret with the password, the membership cannot change before the leader is restarted.
         boolean reconfigures =
                 cluster.peers.leader().filter(store::acceptsPassword).isPresent();
-        if (reconfigures && last.closedGate().filter(OF_A_CHANGE::contains).isPresent()) {
+        // A learner joins only an ensemble that looks healthy and passes the sanity test (rule 8).
+        boolean looksHealthy = cluster.members.stream()
+                .filter(member -> member.exists)
+                .allMatch(member ->
+                        member.template.passesSanityTest() && !member.responses.reportsNotServingUntilRestart());
+        if (reconfigures
+                && looksHealthy
+                && last.closedGate().filter(OF_A_CHANGE::contains).isPresent()) {
             requireFullStrength(last);
         }
         if (last.closedGate().filter(Gate.MEMBER_IMAGE::equals).isPresent()) {
@@ -47,7 +54,7 @@ public final class LivenessChecker {
         }
         boolean leaderAnswers = cluster.peers
                 .leader()
-                .filter(leader -> !leader.responses.reportsNotServingUntilRestart())
+                .filter(leader -> leader.readable(cluster.now()) && !leader.responses.reportsNotServingUntilRestart())
                 .isPresent();
         boolean isHeld = last.isStalled()
                 || last.closedGate()
