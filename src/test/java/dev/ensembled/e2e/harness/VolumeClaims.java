@@ -145,6 +145,11 @@ public final class VolumeClaims {
         }
     }
 
+    /** Removes the directory of the volume behind a claim, while its node is off. */
+    public void removeDirectory(String claim) {
+        Command.of("rm", "-r", directory(claim).toString()).run();
+    }
+
     private static boolean isMounted(Path file, Path volume) {
         return file.equals(volume) || file.getParent().equals(volume);
     }

@@ -11,6 +11,8 @@ enum Fault {
     NODE_FROZEN,
     NODE_DRAINED,
     NODE_DELETED,
+    TWO_NODES_DELETED,
+    DIRECTORY_LOST,
     DISK_LOST,
     LEADER_CUT_OFF,
     ALL_PODS_DELETED,
@@ -20,12 +22,27 @@ enum Fault {
     DAEMON_DOWN,
     BUSY_CPUS;
 
-    /** During a migration, one of three voters has no data. The loss of a second disk needs a user, as rule 10 demands. */
+    /** The faults of a walk, as a regular expression. */
+    private static final String CHOSEN = System.getProperty("walk.faults", ".*");
+
     static Fault draw(RandomGenerator random, List<Move> moves) {
-        boolean migrates = moves.stream().anyMatch(move -> move.includes(Change.STORAGE_CLASS));
         List<Fault> possible = Stream.of(values())
-                .filter(fault -> fault != DISK_LOST || !migrates)
+                .filter(fault -> fault.name().matches(CHOSEN))
+                .filter(fault -> moves.stream().noneMatch(fault::excludes))
                 .toList();
-        return possible.get(random.nextInt(possible.size()));
+        return possible.isEmpty() ? NODE_OFF : possible.get(random.nextInt(possible.size()));
+    }
+
+    /**
+     * During a migration, one of three voters has no data, and the loss of a second disk needs a restore (rule 10). A stop and a rollback have
+     * no servers whose status could advise the user.
+     */
+    private boolean excludes(Move move) {
+        return switch (this) {
+            case DISK_LOST -> move.includes(Change.STORAGE_CLASS);
+            case TWO_NODES_DELETED, DIRECTORY_LOST ->
+                move.includes(Change.STORAGE_CLASS) || move.change().isRequestedOutage();
+            default -> false;
+        };
     }
 }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * <ol>
  *   <li>Each ensemble gets a {@link Change}, which may be reverted or followed by a second one in mid-rollout.
  *   <li>A {@link Fault} strikes at a random moment, and ends.
- *   <li>Both ensembles must become Ready without help, and pass the {@linkplain Subject#check checks}.
+ *   <li>Both ensembles must become Ready, with no help beyond the advice for lost volumes, and pass the {@linkplain Subject#check checks}.
  * </ol>
  *
  * <p>The seed decides what happens, but not the exact moments. An ensemble that does not become Ready ends the walk; other findings are
@@ -120,6 +120,7 @@ class RandomWalkIT {
             change.get();
         }
         subjects.forEach(Subject::awaitReady);
+        subjects.forEach(Subject::awaitSpread);
 
         List<String> findings = moves.parallelStream()
                 .flatMap(move -> move.subject().check(start, move, strike).stream())

@@ -63,6 +63,9 @@ final class Strike {
                     stage.client().nodes().withName(node).delete();
                     last();
                 });
+            case TWO_NODES_DELETED -> deleteTwoNodes();
+            case DIRECTORY_LOST ->
+                powerOff(List.of(node), () -> subjects.forEach(subject -> subject.loseDirectoryOn(node)));
             case DISK_LOST -> subjects.forEach(subject -> struck.add(subject.loseDisk(random)));
             case LEADER_CUT_OFF -> cutOffLeaders();
             case ALL_PODS_DELETED -> deleteAllPods();
@@ -132,6 +135,19 @@ final class Strike {
         } finally {
             nodes.parallelStream().forEach(faults::startNode);
         }
+    }
+
+    /** The daemon's node stays, since it has the backups. The others return once the user has recovered each ensemble that needs it. */
+    private void deleteTwoNodes() {
+        String kept = stage.daemon().pod().orElseThrow().getSpec().getNodeName();
+        List<String> lost = NODES.stream().filter(node -> !node.equals(kept)).toList();
+        powerOff(lost, () -> {
+            lost.forEach(node -> stage.client().nodes().withName(node).delete());
+            await("Kubernetes removes the pods of these nodes")
+                    .atMost(Duration.ofMinutes(3))
+                    .until(() -> pods().stream().noneMatch(pod -> lost.contains(pod.node())));
+            subjects.parallelStream().forEach(subject -> subject.recoverIfAdvised(began));
+        });
     }
 
     private void cutOff(Collection<String> targets) {

@@ -3,6 +3,7 @@ package dev.ensembled.e2e.walk;
 import static org.awaitility.Awaitility.await;
 
 import dev.ensembled.common.certificate.TestAuthority;
+import dev.ensembled.e2e.harness.Advice;
 import dev.ensembled.e2e.harness.Backups;
 import dev.ensembled.e2e.harness.Ensemble;
 import dev.ensembled.e2e.harness.EnsembleFile;
@@ -10,6 +11,8 @@ import dev.ensembled.e2e.harness.ExistingEnsemble;
 import dev.ensembled.e2e.harness.Figures;
 import dev.ensembled.e2e.harness.PodHistory;
 import dev.ensembled.e2e.harness.Stage;
+import dev.ensembled.e2e.harness.TestCluster;
+import dev.ensembled.e2e.harness.VolumeClaims;
 import dev.ensembled.e2e.walk.WalkSpec.Field;
 import dev.ensembled.reconciler.spec.model.Requests;
 import dev.ensembled.reconciler.spec.model.RollbackRequest;
@@ -48,6 +51,7 @@ final class Subject implements AutoCloseable {
     private WalkSpec spec;
     private int pushes;
     private int votersBefore;
+    private volatile boolean expectsAdvice;
     private Optional<Instant> rolledBackTo = Optional.empty();
 
     private Subject(Stage stage, Journal journal, EnsembleFile base, WalkSpec spec) {
@@ -217,6 +221,56 @@ final class Subject implements AutoCloseable {
         return pod;
     }
 
+    /** Removes the directory of one local volume on a node that is off. The status then advises the user to delete its PVCs. */
+    void loseDirectoryOn(String node) {
+        VolumeClaims claims = new VolumeClaims(stage.client(), stage.namespace(), name());
+        ensemble.pods().now().values().stream()
+                .filter(pod -> !spec.has(Field.NETWORK_STORAGE)
+                        && pod.ready()
+                        && pod.node().equals(node))
+                .findFirst()
+                .ifPresent(pod -> {
+                    journal.add(name() + ": the directory of " + pod.pod() + " is gone");
+                    claims.removeDirectory(claims.claim(pod.pod()));
+                    expectsAdvice = true;
+                });
+    }
+
+    private void followAdvice() {
+        Advice.of(ensemble).newVolumes().filter(command -> expectsAdvice).ifPresent(command -> {
+            journal.add(name() + ": the user runs " + command);
+            expectsAdvice = false;
+            TestCluster.shell(command);
+        });
+    }
+
+    /** Waits for a leader or the loss of the quorum. A survivor may lack the writes of the last seconds before the fault. */
+    void recoverIfAdvised(Instant fault) {
+        until(
+                "has a leader, or has lost its data",
+                () -> !ensemble.podsThatAre("leading - broadcast").isEmpty()
+                        || (ensemble.condition("Stalled").equals("True")
+                                && Advice.of(ensemble).text().contains("recover-without-a-quorum")));
+        Advice advice = Advice.of(ensemble);
+        if (advice.restore("--from-member").isPresent()) {
+            journal.add(name() + ": the user follows this: " + advice.text());
+            advice.followRestore("--from-member");
+            until("has a leader", () -> !ensemble.podsThatAre("leading - broadcast")
+                    .isEmpty());
+            rolledBackTo = Optional.of(fault.minusSeconds(5));
+        }
+    }
+
+    /** A voter on a local disk is rebuilt when it moves, and the next round may take away another disk. */
+    void awaitSpread() {
+        until(
+                "is spread",
+                () -> spec.has(Field.NETWORK_STORAGE)
+                        || ensemble.condition("FaultTolerant").equals("True")
+                        || ensemble.message("FaultTolerant").matches(".*(was evicted|no follower can move).*"));
+        awaitReady();
+    }
+
     void awaitReady() {
         until(
                 "is Ready",
@@ -293,7 +347,10 @@ final class Subject implements AutoCloseable {
             await().atMost(TIMEOUT)
                     .pollInterval(Duration.ofMillis(700))
                     .ignoreExceptions()
-                    .until(condition);
+                    .until(() -> {
+                        followAdvice();
+                        return condition.call();
+                    });
         } catch (ConditionTimeoutException e) {
             throw new AssertionError(
                     "Expected that " + name() + " " + what + "; its status: " + ensemble.wholeStatus(), e);

@@ -1,0 +1,268 @@
+package dev.ensembled.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.ensembled.e2e.harness.Advice;
+import dev.ensembled.e2e.harness.Backups;
+import dev.ensembled.e2e.harness.ClusterFaults;
+import dev.ensembled.e2e.harness.Ensemble;
+import dev.ensembled.e2e.harness.EnsembleFile;
+import dev.ensembled.e2e.harness.FilePlan;
+import dev.ensembled.e2e.harness.Ledger;
+import dev.ensembled.e2e.harness.PodEvent;
+import dev.ensembled.e2e.harness.Stage;
+import dev.ensembled.e2e.harness.TestCluster;
+import dev.ensembled.e2e.harness.VolumeClaims;
+import dev.ensembled.reconciler.spec.model.RollbackRequest;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** One ensemble on local disks loses its nodes in every way of docs/nodes.md, and comes back by the advice in its status with every write. */
+@Tag("long")
+@Isolated("stops and deletes nodes")
+@EnabledIfEnvironmentVariable(
+        named = "ENSEMBLED_TEST_CLUSTER",
+        matches = ".+",
+        disabledReason = "breaks parts of the cluster itself, so it needs ENSEMBLED_TEST_CLUSTER")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class LocalDisksIT {
+    private static final Duration LONG_ENOUGH = Duration.ofMinutes(5);
+
+    @RegisterExtension
+    static final Stage STAGE = new Stage("local-disks", "e2e/backups", "read-nodes", "replace-volumes");
+
+    private static EnsembleFile file;
+    private static Ensemble ensemble;
+    private static VolumeClaims volumes;
+    private static Ledger ledger;
+    /** The nodes without the daemon, whose backups are on a local disk too. */
+    private static List<String> nodes;
+
+    @BeforeAll
+    static void create() {
+        file = STAGE.file("solr", 3)
+                .with("storage: {size: 1Gi, replacement: Rolling}")
+                .with("rollout: {settle: 1s, progressDeadline: 20s}")
+                .with("backup: {}");
+        ensemble = STAGE.createWithMovedLeader(file);
+        volumes = new VolumeClaims(STAGE.client(), STAGE.namespace(), "solr");
+        ledger = Ledger.open(ensemble.clientAddress());
+        ledger.stop();
+        String daemonNode = STAGE.daemon().pod().orElseThrow().getSpec().getNodeName();
+        nodes = Stream.of("node-1", "node-2", "node-3")
+                .filter(node -> !node.equals(daemonNode))
+                .toList();
+    }
+
+    @AfterAll
+    static void close() {
+        ledger.close();
+    }
+
+    @Test
+    @Order(1)
+    void planWarnsBeforeAStopAndABackupIsTaken(@TempDir Path clone) {
+        Backups backups = new Backups(STAGE, ensemble);
+        String scheduled = backups.awaitAfter("");
+        EnsembleFile stopped = file.with("stopped: true");
+        assertThat(FilePlan.forwarded(STAGE, clone, stopped)
+                        .ensemble()
+                        .path("reason")
+                        .asText())
+                .contains("tied to nodes (node-1, node-2, node-3)", "autoscaler");
+
+        STAGE.push(stopped);
+        await("stopped").atMost(LONG_ENOUGH).until(() -> ensemble.reason("Ready")
+                .equals("Stopped"));
+        assertThat(backups.times()).last().isNotEqualTo(scheduled);
+
+        STAGE.awaitSettled(ensemble, STAGE.push(file));
+        requireEveryWrite();
+    }
+
+    @Test
+    @Order(2)
+    void nodeReturnsWithoutTheDirectoryOfItsVolume() {
+        ClusterFaults faults = new ClusterFaults();
+        String node = nodes.get(0);
+        String claim = volumes.claim(podOn(node));
+        faults.stopNode(node);
+        try {
+            volumes.removeDirectory(claim);
+        } finally {
+            faults.startNode(node);
+        }
+
+        String reason = STAGE.awaitStalled(ensemble, "MemberVolume");
+        assertThat(reason).contains("does not exist").doesNotContain("INFO", "Push a fix");
+        TestCluster.shell(new Advice(reason).newVolumes().orElseThrow());
+
+        awaitPlacement("Spread");
+    }
+
+    @Test
+    @Order(3)
+    void rebuiltMemberMovesWhenItsNodeIsReplacedLate() {
+        without(List.of(nodes.get(1)), () -> awaitPlacement("SharedNode"));
+
+        awaitPlacement("Spread");
+    }
+
+    @Test
+    @Order(4)
+    void backupIsRestoredAfterTwoNodesAreGone() {
+        Backups backups = new Backups(STAGE, ensemble);
+        String earlier = backups.awaitAfter("");
+        annotate("back-up=1");
+        backups.awaitAfter(earlier);
+        List<String> lost = nodes.stream()
+                .map(node -> volumes.of(podOn(node)).getSpec().getVolumeName())
+                .toList();
+
+        without(nodes, () -> {
+            String output = awaitLossOfTheQuorum().followRestore("--backup");
+            assertThat(output).contains(lost);
+            awaitPlacement("SingleNode");
+        });
+
+        awaitPlacement("Spread");
+        requireRetained(lost);
+    }
+
+    /** As a user does who may only annotate the ensemble, and asks an administrator to run the command in its status. */
+    @Test
+    @Order(5)
+    void survivorIsRecoveredAfterTwoNodesAreGone() {
+        List<String> lost = nodes.stream()
+                .map(node -> volumes.of(podOn(node)).getSpec().getVolumeName())
+                .toList();
+
+        without(nodes, () -> {
+            String survivor = awaitLossOfTheQuorum()
+                    .restore("--from-member")
+                    .orElseThrow()
+                    .replaceFirst(".* ", "");
+            annotate("restore=member-" + survivor);
+            await("the command for new PVCs")
+                    .atMost(LONG_ENOUGH)
+                    .until(() -> Advice.of(ensemble).newVolumes().isPresent());
+            TestCluster.shell(Advice.of(ensemble).newVolumes().orElseThrow());
+            awaitPlacement("SingleNode");
+        });
+
+        awaitPlacement("Spread");
+
+        requireRetained(lost);
+    }
+
+    @Test
+    @Order(6)
+    void restoreContinuesAfterANodeIsDeletedMeanwhile() {
+        List<String> lost = List.of(volumes.of(podOn(nodes.get(0))).getSpec().getVolumeName());
+        // The pod that would fill the volume on this node cannot start, so the restore waits there.
+        TestCluster.kubectl("cordon", nodes.get(0)).run();
+        String request = new RollbackRequest(
+                        Instant.parse(new Backups(STAGE, ensemble).awaitAfter("")),
+                        ensemble.status("sanityTested"),
+                        Instant.now())
+                .value();
+        annotate("restore=" + request);
+        await("the servers stop")
+                .atMost(LONG_ENOUGH)
+                .until(() -> ensemble.statefulSet().getStatus().getReplicas() == 0);
+
+        without(List.of(nodes.get(0)), () -> {
+            String reason = STAGE.awaitStalled(ensemble, "Restore");
+            TestCluster.shell(new Advice(reason).newVolumes().orElseThrow(() -> new AssertionError(reason)));
+            awaitPlacement("SharedNode");
+        });
+
+        requireRetained(lost);
+    }
+
+    private static void annotate(String request) {
+        TestCluster.kubectl(
+                        "-n", STAGE.namespace(), "annotate", "--overwrite", "zke", "solr", "ensembled.dev/" + request)
+                .run();
+    }
+
+    private static Advice awaitLossOfTheQuorum() {
+        return new Advice(STAGE.awaitStalled(ensemble, "DataLost"));
+    }
+
+    /** The machines return with their disks afterwards, and register as new nodes. */
+    private static void without(List<String> gone, Runnable meanwhile) {
+        ClusterFaults faults = new ClusterFaults();
+
+        try {
+            for (String node : gone) {
+                faults.stopNode(node);
+                TestCluster.kubectl("delete", "node", node).run();
+                // Kubernetes does the same after a minute.
+                TestCluster.kubectl(
+                                "-n",
+                                STAGE.namespace(),
+                                "delete",
+                                "pod",
+                                "--force",
+                                "--field-selector=spec.nodeName=" + node)
+                        .run();
+            }
+            meanwhile.run();
+        } finally {
+            gone.parallelStream().forEach(faults::startNode);
+        }
+    }
+
+    private static String podOn(String node) {
+        return ensemble.pods().now().values().stream()
+                .filter(pod -> node.equals(pod.node()))
+                .map(PodEvent::pod)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static void awaitPlacement(String reason) {
+        await().atMost(LONG_ENOUGH).pollInterval(Duration.ofMillis(500)).untilAsserted(() -> assertThat(
+                        ensemble.reason("FaultTolerant").equals(reason)
+                                && ensemble.condition("Ready").equals("True")
+                                && ensemble.servesAtNewestRevision())
+                .as(ensemble::wholeStatus)
+                .isTrue());
+        requireEveryWrite();
+    }
+
+    private static void requireEveryWrite() {
+        assertThat(ledger.size()).isPositive();
+        assertThat(ensemble.pods().addresses()).hasSize(3);
+        assertThat(ledger.missingFrom(ensemble.pods().addresses().values())).isEmpty();
+    }
+
+    private static void requireRetained(List<String> lost) {
+        for (String name : lost) {
+            assertThat(STAGE.client()
+                            .persistentVolumes()
+                            .withName(name)
+                            .get()
+                            .getSpec()
+                            .getPersistentVolumeReclaimPolicy())
+                    .isEqualTo("Retain");
+            STAGE.client().persistentVolumes().withName(name).delete();
+        }
+    }
+}
