@@ -1228,6 +1228,22 @@ spec:
                     description: "Value of the last request to restore a backup that\
                       \ was handled."
                     type: "string"
+                  lostVolumes:
+                    description: "PVCs whose nodes were deleted since the voters were\
+                      \ last spread."
+                    items:
+                      properties:
+                        claim:
+                          description: "Name of the PVC."
+                          type: "string"
+                        node:
+                          description: "Name of the deleted node."
+                          type: "string"
+                      required:
+                      - "claim"
+                      - "node"
+                      type: "object"
+                    type: "array"
                   rebalance:
                     description: "The placement that is not rebalanced again. Absent\
                       \ once it has improved."
@@ -1248,12 +1264,6 @@ spec:
                           \ is older than this daemon version."
                         type: "integer"
                     type: "object"
-                  rebuilt:
-                    description: "Ids of the members that got a blank volume since\
-                      \ the voters were last spread."
-                    items:
-                      type: "integer"
-                    type: "array"
                   recovering:
                     description: "Recovery from a surviving member that is in progress.\
                       \ Absent if none is."
@@ -2713,6 +2723,22 @@ spec:
                     description: "Value of the last request to restore a backup that\
                       \ was handled."
                     type: "string"
+                  lostVolumes:
+                    description: "PVCs whose nodes were deleted since the voters were\
+                      \ last spread."
+                    items:
+                      properties:
+                        claim:
+                          description: "Name of the PVC."
+                          type: "string"
+                        node:
+                          description: "Name of the deleted node."
+                          type: "string"
+                      required:
+                      - "claim"
+                      - "node"
+                      type: "object"
+                    type: "array"
                   rebalance:
                     description: "The placement that is not rebalanced again. Absent\
                       \ once it has improved."
@@ -2733,12 +2759,6 @@ spec:
                           \ is older than this daemon version."
                         type: "integer"
                     type: "object"
-                  rebuilt:
-                    description: "Ids of the members that got a blank volume since\
-                      \ the voters were last spread."
-                    items:
-                      type: "integer"
-                    type: "array"
                   recovering:
                     description: "Recovery from a surviving member that is in progress.\
                       \ Absent if none is."

@@ -60,9 +60,9 @@ record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiti
     private void releaseStrandedVolumes(EnsembleResource ensemble) {
         for (MemberStatus member : RolloutRequests.stranded(ensemble)) {
             List<String> volumes = ensembles.releaseVolumes(ensemble, member.name());
-            command.progress(
-                    "Member " + member.id() + " gets new PVCs. Its old volumes are retained until you delete them: "
-                            + SafeText.of(String.join(", ", volumes)));
+            command.progress("Member " + member.id()
+                    + " gets new PVCs, also if you cancel. Its old volumes are retained until you delete them: "
+                    + SafeText.of(String.join(", ", volumes)));
         }
     }
 
@@ -83,7 +83,11 @@ record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiti
                 .until(
                         requested,
                         now -> (isHandled(now, request) && (isServing(now) || isAtRest(now))) || isCancelled(now),
-                        now -> isHandled(now, request) || !isLost(now) ? line(now) : "waiting for the daemon");
+                        now -> isHandled(now, request)
+                                        || !isLost(now)
+                                        || !RolloutRequests.stranded(now).isEmpty()
+                                ? line(now)
+                                : "waiting for the daemon");
         if (isCancelled(last)) {
             return command.fail("the restore was cancelled");
         }

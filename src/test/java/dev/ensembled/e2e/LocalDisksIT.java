@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -110,7 +111,19 @@ class LocalDisksIT {
 
         String reason = STAGE.awaitStalled(ensemble, "MemberVolume");
         assertThat(reason).contains("does not exist").doesNotContain("INFO", "Push a fix");
-        TestCluster.shell(new Advice(reason).newVolumes().orElseThrow());
+        // With the node cordoned, the new volume lands beside another voter. No node was deleted, so only the user
+        // moves it.
+        TestCluster.kubectl("cordon", node).run();
+        try {
+            TestCluster.shell(new Advice(reason).newVolumes().orElseThrow());
+            awaitPlacement("SharedNode");
+        } finally {
+            TestCluster.kubectl("uncordon", node).run();
+        }
+        TestCluster.shell(await("the command that moves a volume")
+                .atMost(LONG_ENOUGH)
+                .until(() -> new Advice(ensemble.message("FaultTolerant")).newVolumes(), Optional::isPresent)
+                .orElseThrow());
 
         awaitPlacement("Spread");
     }

@@ -181,14 +181,13 @@ final class Strike {
         }
     }
 
-    /** The PDBs protect the ensembles, so a drain explains no pause. It may not finish in time, as when a backup runs. */
+    /** The PDBs protect the ensembles, so a drain explains no pause. It may not finish in time, as during a restore. */
     private void drain(String node) {
         Process drain = TestCluster.kubectl(
                         "drain",
                         node,
                         "--ignore-daemonsets",
                         "--delete-emptydir-data",
-                        "--force",
                         "--timeout=" + duration.toSeconds() + "s")
                 .start();
         try {

@@ -267,7 +267,8 @@ final class Subject implements AutoCloseable {
                 "is spread",
                 () -> spec.has(Field.NETWORK_STORAGE)
                         || ensemble.condition("FaultTolerant").equals("True")
-                        || ensemble.message("FaultTolerant").matches(".*(was evicted|no follower can move).*"));
+                        || ensemble.message("FaultTolerant")
+                                .matches(".*(was evicted|no follower can move|is tied to node).*"));
         awaitReady();
     }
 

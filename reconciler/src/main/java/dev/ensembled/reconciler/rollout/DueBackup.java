@@ -25,6 +25,8 @@ public final class DueBackup {
     private static final Duration RECENT = Duration.ofDays(1);
     /** A stop follows its backup at once, unless a gate closes meanwhile. */
     private static final Duration RECENT_FOR_A_STOP = Duration.ofHours(1);
+    /** A failure within this time counts as the attempt before a stop. */
+    private static final Duration JUST_FAILED = Duration.ofMinutes(2);
     /** After this time, a closed gate is no pause between two steps. */
     private static final Duration LONG_HELD = Duration.ofMinutes(10);
 
@@ -121,21 +123,29 @@ public final class DueBackup {
      */
     static Optional<Decision> beforeStop(Situation situation) {
         Observed observed = situation.observed();
-        boolean hasFailed =
-                observed.backups().status().map(BackupStatus::failed).isPresent();
-        if (situation.desired().spec().backup() == null
-                || observed.leader().isEmpty()
-                || (hasFailed && observed.topology().local().isEmpty())) {
+        boolean mayFail = observed.topology().local().isEmpty();
+        Optional<Failed> failed = observed.backups().status().map(BackupStatus::failed);
+        boolean hasJustFailed = failed.filter(last ->
+                        situation.now().isBefore(Instant.parse(last.time()).plus(JUST_FAILED)))
+                .isPresent();
+        if (situation.desired().spec().backup() == null || observed.leader().isEmpty() || (mayFail && hasJustFailed)) {
             return Optional.empty();
         }
         Long generation = situation.desired().generation();
+        Decision backUp = new Decision.Act(
+                new Step.BackUp(Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(generation)),
+                "all servers are about to stop");
+        if (mayFail
+                && failed.isPresent()
+                && observed.backups().status().map(BackupStatus::running).isEmpty()) {
+            // The only attempt does not wait for the backoff of an earlier failure.
+            return Optional.of(backUp);
+        }
         return before(
                 situation,
                 "the stop",
                 backup -> generation.equals(backup.stop()) && isYoungerThan(RECENT_FOR_A_STOP, backup, situation),
-                new Decision.Act(
-                        new Step.BackUp(Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(generation)),
-                        "all servers are about to stop"));
+                backUp);
     }
 
     private static Optional<Decision> before(

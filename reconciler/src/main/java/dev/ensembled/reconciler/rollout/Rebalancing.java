@@ -3,7 +3,6 @@ package dev.ensembled.reconciler.rollout;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.desired.Digest;
 import dev.ensembled.reconciler.observed.Instance;
-import dev.ensembled.reconciler.observed.Instance.Disk;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Topology;
@@ -13,6 +12,7 @@ import dev.ensembled.reconciler.plan.RestartReason;
 import dev.ensembled.reconciler.rollout.FaultTolerance.Reason;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.LostVolume;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Memory;
 import dev.ensembled.reconciler.spec.model.RebalanceAttempt;
 import dev.ensembled.reconciler.spec.model.Requests;
@@ -20,9 +20,11 @@ import dev.ensembled.reconciler.spec.model.StorageSpec.Replacement;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -30,7 +32,8 @@ import java.util.stream.Stream;
  * chooses that node, and may put the pod back. So an eviction is repeated only after it has helped, or after someone else has replaced
  * another pod, changed the spec or asked for it: no eviction can cause the next one without end.
  *
- * <p>A follower on a local disk can move only by getting new volumes, which needs {@code spec.storage.replacement: Rolling}.
+ * <p>A follower on a local disk can move only by getting new volumes. The daemon does that only with {@code spec.storage.replacement: Rolling},
+ * and only if the present ones replaced those of a deleted node: a member is rebuilt at once, on whichever node there is.
  *
  * <p>The ensemble is as its spec asks for, so whatever holds the eviction leaves it Ready, and is reported with its fault tolerance.
  */
@@ -91,10 +94,10 @@ public final class Rebalancing {
         return rebalancing.isNeeded() ? rebalancing.held() : Optional.empty();
     }
 
-    /** Returns the memory with the rebuilt members, and with the attempt that this decision makes or without one that has helped. */
+    /** Returns the memory with the lost volumes, and with the attempt that this decision makes or without one that has helped. */
     public static Memory remember(Situation situation, Decision decision, Memory before) {
         Rebalancing rebalancing = new Rebalancing(situation);
-        Memory memory = before.withRebuilt(rebalancing.rebuilt(before.rebuilt(), decision));
+        Memory memory = before.withLostVolumes(rebalancing.lostVolumes(before.lostVolumes(), decision));
         Optional<Integer> evicted = decision.act()
                 .filter(act -> act.step().rebalances())
                 .flatMap(act -> act.step().affectedMember());
@@ -108,39 +111,43 @@ public final class Rebalancing {
         return hasHelped ? memory.rebalancing(null) : memory;
     }
 
-    /** A member that loses its volume is rebuilt at once, on whichever node there is, since it is needed for the next failure. */
-    private List<Integer> rebuilt(List<Integer> before, Decision decision) {
+    private List<LostVolume> lostVolumes(List<LostVolume> before, Decision decision) {
         if (decision.isDone() && placement.finding().reason() == Reason.Spread) {
             return List.of();
         }
-        Stream<Integer> blank = situation.observed().members().stream()
-                .filter(member ->
-                        situation.isBootstrapped() && placement.nodes().containsKey(member.id()))
-                .filter(member -> member.instance()
-                        .filter(pod -> pod.disk() == Disk.BLANK)
-                        .isPresent())
-                .map(Member::id);
-        return Stream.concat(before.stream(), blank).distinct().sorted().toList();
+        Map<String, LostVolume> byClaim = new TreeMap<>();
+        before.forEach(lost -> byClaim.put(lost.claim(), lost));
+        topology.lost().forEach((claim, node) -> byClaim.put(claim, new LostVolume(claim, node.name())));
+        return List.copyOf(byClaim.values());
     }
 
-    /** The local volumes of a rebuilt member were a stopgap, so they need not be retained (docs/invariants.md, rule 9). */
+    /** A stopgap need not be retained (docs/invariants.md, rule 9). */
     private Step move(Member member, Instance instance) {
         List<RestartReason> reasons = List.of(RestartReason.REBALANCE);
-        if (!needsNewVolumes(member)) {
-            return new Step.Restart(member.id(), instance, false, reasons);
-        }
-        List<String> retained = claims(member).stream()
-                .filter(claim -> !wasRebuilt(member) || !topology.local().containsKey(claim))
-                .toList();
-        return new Step.ReplaceVolumes(member.id(), instance, false, claims(member), retained, reasons);
+        List<String> retained =
+                claims(member).stream().filter(claim -> !isStopgap(claim)).toList();
+        return needsNewVolumes(member)
+                ? new Step.ReplaceVolumes(member.id(), instance, false, claims(member), retained, reasons)
+                : new Step.Restart(member.id(), instance, false, reasons);
     }
 
     private boolean needsNewVolumes(Member member) {
         return claims(member).stream().anyMatch(topology.local()::containsKey);
     }
 
-    private boolean wasRebuilt(Member member) {
-        return situation.observed().status().memory().rebuilt().contains(member.id());
+    private boolean canMove(Member member) {
+        return !needsNewVolumes(member)
+                || (situation.desired().spec().storage().replacement() == Replacement.Rolling
+                        && claims(member).stream().anyMatch(this::isStopgap));
+    }
+
+    /** Whether this is a local volume that has replaced one on a deleted node. */
+    private boolean isStopgap(String claim) {
+        String node = topology.local().get(claim);
+        return node != null
+                && situation.observed().status().memory().lostVolumes().stream()
+                        .anyMatch(lost ->
+                                lost.claim().equals(claim) && !lost.node().equals(node));
     }
 
     private List<String> claims(Member member) {
@@ -179,12 +186,12 @@ public final class Rebalancing {
     }
 
     private Optional<String> tiedToItsNode(Member member) {
-        return needsNewVolumes(member) && situation.desired().spec().storage().replacement() != Replacement.Rolling
-                ? Optional.of(
-                        "member " + member.id() + " could move to a better node, but its volume is tied to node "
-                                + placement.nodes().get(member.id())
-                                + ". Set spec.storage.replacement: Rolling, and it gets new volumes (docs/nodes.md#rebalancing)")
-                : Optional.empty();
+        return member.instance()
+                .filter(instance -> !canMove(member))
+                .map(instance -> "member " + member.id() + " could use a better node, but its volume is tied to node "
+                        + placement.nodes().get(member.id())
+                        + ". The others have all data, so give it new volumes (docs/nodes.md#rebalancing): "
+                        + LostVolumes.deletion(situation, claims(member), List.of(instance.name())));
     }
 
     /** The follower whose move costs least and helps most. Its own node has to take it back if no better one has room. */
@@ -197,7 +204,7 @@ public final class Rebalancing {
                         .anyMatch(node -> node.name().equals(placement.nodes().get(member.id()))))
                 .filter(member -> crowdingAfterMove(member) < placement.crowding())
                 .min(Comparator.comparing(this::needsNewVolumes)
-                        .thenComparing(member -> needsNewVolumes(member) && !wasRebuilt(member))
+                        .thenComparing(member -> !canMove(member))
                         .thenComparingInt(this::crowdingAfterMove)
                         .thenComparingInt(Member::id));
     }

@@ -5,6 +5,8 @@ import static java.util.stream.Collectors.joining;
 import dev.ensembled.reconciler.desired.ObjectNames;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Topology.LostNode;
+import dev.ensembled.reconciler.observed.Volume;
+import dev.ensembled.reconciler.spec.model.Recovery;
 import dev.ensembled.reconciler.spec.model.RestoreSpec;
 import java.util.List;
 import java.util.Optional;
@@ -102,14 +104,26 @@ public final class StrandedMembers {
         if (lost.isEmpty()) {
             return Optional.empty();
         }
+        String loss = lost.entrySet().stream()
+                .map(claim -> "PVC " + claim.getKey() + " is on node "
+                        + claim.getValue().name() + ", which no longer exists")
+                .collect(joining("; "));
+        Recovery recovery = situation.observed().status().memory().recovering();
+        boolean isSource = recovery != null
+                && situation.observed().volumes().stream()
+                        .anyMatch(volume -> volume.member() == recovery.source() && lost.containsKey(volume.claim()));
+        if (isSource) {
+            return Optional.of(
+                    new Decision.Stalled(
+                            Gate.RESTORE,
+                            loss + ". The recovery reads member " + recovery.source()
+                                    + ", so keep its PVCs: bring back the node, or run the restore command again with another member or with --backup"));
+        }
         List<String> fillingPods = List.of(
                 "-l", ObjectNames.DATA_LABEL + "=" + situation.desired().id().name());
         return Optional.of(new Decision.Stalled(
                 Gate.RESTORE,
-                lost.entrySet().stream()
-                                .map(claim -> "PVC " + claim.getKey() + " is on node "
-                                        + claim.getValue().name() + ", which no longer exists")
-                                .collect(joining("; "))
+                loss
                         + ". Bring back the node, or run this, which retains the old volumes; the restore then continues on new ones: "
                         + release(situation, List.copyOf(lost.keySet()), fillingPods)));
     }
@@ -124,9 +138,17 @@ public final class StrandedMembers {
     private Set<Integer> survivors() {
         Set<Integer> survivors = new TreeSet<>();
         situation.counted().stream()
-                .filter(member -> !member.lostItsData() && !has(member.id()))
+                .filter(member -> !member.lostItsData() && !has(member.id()) && !awaitsNewVolumes(member))
                 .forEach(member -> survivors.add(member.id()));
         return survivors;
+    }
+
+    /** A member whose PVCs were just replaced finds its blank disk only when it gets a node. */
+    private boolean awaitsNewVolumes(Member member) {
+        List<Volume> volumes = situation.observed().volumes().stream()
+                .filter(volume -> volume.member() == member.id())
+                .toList();
+        return !volumes.isEmpty() && volumes.stream().allMatch(volume -> volume.capacityBytes() == 0);
     }
 
     private boolean has(int member) {

@@ -13,6 +13,7 @@ import dev.ensembled.reconciler.observed.Volume;
 import dev.ensembled.reconciler.report.StatusReport;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec.Placement;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.LostVolume;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.MemberStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Memory;
 import dev.ensembled.reconciler.spec.model.RolloutSpec.Approval;
@@ -237,36 +238,39 @@ class FaultToleranceTest {
         return scene.topology(new Topology(scene.observed().topology().nodes(), Map.of(), local, Map.of(), List.of()));
     }
 
-    @Test
-    void localVolumeMovesOnlyByARollingReplacement() {
-        assertReadyAndHeld(
-                crowdedOnLocalDisks(), "its volume is tied to node a1. Set spec.storage.replacement: Rolling");
+    private static Memory lost(String claim, String node) {
+        return Memory.NOTHING.withLostVolumes(List.of(new LostVolume(claim, node)));
+    }
 
-        Step.ReplaceVolumes step =
-                (Step.ReplaceVolumes) stepOf(crowdedOnLocalDisks().spec(spec -> spec.replacedBy(null)));
-        assertThat(step.due()).containsExactly("data-kafka-0").isEqualTo(step.retained());
+    @Test
+    void originalLocalVolumeIsLeftToTheUser() {
+        String command = "delete pvc data-kafka-0 --wait=false";
+
+        assertReadyAndHeld(crowdedOnLocalDisks().spec(spec -> spec.replacedBy(null)), command);
+        assertReadyAndHeld(crowdedOnLocalDisks().memory(lost("data-kafka-0", "gone")), command);
+        // Its node was deleted, and has returned with it.
+        assertReadyAndHeld(
+                crowdedOnLocalDisks().spec(spec -> spec.replacedBy(null)).memory(lost("data-kafka-0", "a1")), command);
+    }
+
+    @Test
+    void volumeThatReplacedALostOneMovesAndNeedNotBeRetained() {
+        Scene scene = crowdedOnLocalDisks().spec(spec -> spec.replacedBy(null)).memory(lost("data-kafka-1", "gone"));
+
+        Step.ReplaceVolumes step = (Step.ReplaceVolumes) stepOf(scene);
+
+        assertThat(step.due()).containsExactly("data-kafka-1");
+        assertThat(step.retained()).isEmpty();
         assertThat(step.isRequired()).isFalse();
     }
 
     @Test
-    void rebuiltMemberMovesFirstAndItsVolumeNeedNotBeRetained() {
-        Scene scene = crowdedOnLocalDisks().spec(spec -> spec.replacedBy(null));
+    void lostVolumeIsForgottenOnceTheVotersAreSpread() {
+        Memory memory = lost("data-kafka-1", "gone");
 
-        Step.ReplaceVolumes step = (Step.ReplaceVolumes) stepOf(scene.memory(Memory.NOTHING.withRebuilt(List.of(2))));
-
-        assertThat(step.due()).containsExactly("data-kafka-1");
-        assertThat(step.retained()).isEmpty();
-    }
-
-    @Test
-    void rebuildIsForgottenOnceTheVotersAreSpread() {
-        Memory rebuilt = Memory.NOTHING.withRebuilt(List.of(2));
-
-        assertThat(status(scene("a1 a1 b1", "a1 b1").memory(rebuilt)).memory().rebuilt())
-                .containsExactly(2);
-        assertThat(status(scene("a1 c1 b1", "a1 b1 c1").memory(rebuilt))
-                        .memory()
-                        .rebuilt())
+        assertThat(status(scene("a1 a1 b1", "a1 b1").memory(memory)).memory().lostVolumes())
+                .hasSize(1);
+        assertThat(status(scene("a1 c1 b1", "a1 b1 c1").memory(memory)).memory().lostVolumes())
                 .isEmpty();
     }
 }

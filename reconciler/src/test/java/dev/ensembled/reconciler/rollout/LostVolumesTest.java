@@ -14,6 +14,8 @@ import dev.ensembled.reconciler.spec.model.Backup;
 import dev.ensembled.reconciler.spec.model.BackupStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.MemberStatus;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.Memory;
+import dev.ensembled.reconciler.spec.model.Recovery;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -88,6 +90,28 @@ class LostVolumesTest {
                 decide(scene),
                 Optional.empty(),
                 Scene.NOW);
+    }
+
+    @Test
+    void memberStaysStrandedWhileAnotherWaitsForItsNewVolume() {
+        Scene scene = stranded(3)
+                .ledByNobody()
+                .member(1)
+                .pending(Problem.UNSCHEDULABLE, "Unschedulable")
+                .scene()
+                .volume(Volume.of("data-kafka-0", "data", 1, SIZE, 0));
+
+        assertThat(report(scene).members()).extracting(MemberStatus::role).startsWith("pending", "stranded");
+    }
+
+    @Test
+    void sourceOfARecoveryKeepsItsClaims() {
+        Scene scene = stranded(3).places(0).memory(Memory.NOTHING.restoring(new Recovery(2, null)));
+        List.of(1, 2, 3).forEach(id -> scene.member(id).withoutInstance());
+
+        assertThat(decide(scene).reason())
+                .contains("The recovery reads member 2")
+                .doesNotContain("kubectl");
     }
 
     @Test

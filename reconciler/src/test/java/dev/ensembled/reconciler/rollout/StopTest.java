@@ -324,6 +324,10 @@ class StopTest {
                 List.of(), null, new BackupStatus.Failed(Scene.NOW.toString(), "no such bucket", 1), null);
 
         assertThat(step(asked().backups(failed))).contains(StepKind.StoppingServers);
+        BackupStatus.Failed earlier =
+                new BackupStatus.Failed(Scene.NOW.minusSeconds(600).toString(), "timed out", 9);
+        assertThat(step(asked().backups(new BackupStatus(List.of(), null, earlier, null))))
+                .contains(StepKind.BackingUp);
         assertThat(decide(onLocalDisks().backups(failed)).reason())
                 .contains("before the stop failed", "no such bucket");
         assertThat(conditions(report(onLocalDisks().backups(failed), Scene.NOW)))

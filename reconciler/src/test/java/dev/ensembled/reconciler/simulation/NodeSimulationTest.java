@@ -275,6 +275,19 @@ class NodeSimulationTest {
     }
 
     @Test
+    void volumeWhoseNodeWasNotDeletedMovesOnlyByTheAdvice() {
+        String trace = run(
+                3,
+                at(10_000, EventType.LOSE_DIRECTORY),
+                drain(20_000, 1, 100_000),
+                at(100_000, EventType.FOLLOW_ADVICE),
+                at(300_000, EventType.FOLLOW_ADVICE));
+
+        assertThat(trace).containsSubsequence("gives member", "gives member").doesNotContain(MOVES);
+        assertThat(lastPlacement(trace)).containsExactlyInAnyOrder("node-1", "node-2", "node-3");
+    }
+
+    @Test
     void ensembleIsRecoveredAfterTwoDirectoriesAreGone() {
         String trace = run(
                 3,

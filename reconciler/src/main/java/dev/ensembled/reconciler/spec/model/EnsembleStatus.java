@@ -246,7 +246,7 @@ public record EnsembleStatus(
      * @param recovering in place of {@code restoring}, if the data is that of a member. It is a field of its own, so that an older CRD prunes all of it
      * @param stopped true from the stop that the spec asked for until the servers may start again; otherwise null
      * @param rebalance the last attempt to rebalance; null if there was none, or it has helped
-     * @param rebuilt the members that were found on a blank volume since the voters were last spread
+     * @param lostVolumes those whose nodes were deleted since the voters were last spread
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -277,15 +277,15 @@ public record EnsembleStatus(
             @JsonPropertyDescription("True while the servers are kept stopped for spec.stopped.") Boolean stopped,
             @JsonPropertyDescription("The placement that is not rebalanced again. Absent once it has improved.")
                     RebalanceAttempt rebalance,
-            @JsonPropertyDescription("Ids of the members that got a blank volume since the voters were last spread.")
+            @JsonPropertyDescription("PVCs whose nodes were deleted since the voters were last spread.")
                     @JsonInclude(JsonInclude.Include.NON_EMPTY)
-                    List<Integer> rebuilt) {
+                    List<LostVolume> lostVolumes) {
         public static final Memory NOTHING = new Memory(
                 null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
 
         public Memory {
             chroots = chroots == null ? List.of() : List.copyOf(chroots);
-            rebuilt = rebuilt == null ? List.of() : List.copyOf(rebuilt);
+            lostVolumes = lostVolumes == null ? List.of() : List.copyOf(lostVolumes);
         }
 
         /** Records the chroots that are not created again. */
@@ -365,8 +365,8 @@ public record EnsembleStatus(
             return with(copy -> copy.rebalance = attempt);
         }
 
-        public Memory withRebuilt(List<Integer> members) {
-            return with(copy -> copy.rebuilt = members);
+        public Memory withLostVolumes(List<LostVolume> lost) {
+            return with(copy -> copy.lostVolumes = lost);
         }
 
         /** The rollback that is in progress. */
@@ -403,7 +403,7 @@ public record EnsembleStatus(
                     copy.recovering,
                     copy.stopped,
                     copy.rebalance,
-                    copy.rebuilt);
+                    copy.lostVolumes);
         }
 
         /** The components, while some of them are replaced. */
@@ -423,7 +423,7 @@ public record EnsembleStatus(
             private Recovery recovering = Memory.this.recovering;
             private Boolean stopped = Memory.this.stopped;
             private RebalanceAttempt rebalance = Memory.this.rebalance;
-            private List<Integer> rebuilt = Memory.this.rebuilt;
+            private List<LostVolume> lostVolumes = Memory.this.lostVolumes;
         }
     }
 
@@ -440,6 +440,12 @@ public record EnsembleStatus(
             @JsonPropertyDescription("Size of the smallest volume for the transaction log, if it is separate.")
                     @Size(max = 20)
                     String log) {}
+
+    /** A local volume whose node was deleted. If its PVC is on another node later, that volume is its replacement. */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record LostVolume(
+            @JsonPropertyDescription("Name of the PVC.") @Required String claim,
+            @JsonPropertyDescription("Name of the deleted node.") @Required String node) {}
 
     /** A condition, in the form that Kubernetes defines. */
     @JsonIgnoreProperties(ignoreUnknown = true)

@@ -1,11 +1,12 @@
 package dev.ensembled.reconciler.simulation.model;
 
 import dev.ensembled.reconciler.observed.Instance.Phase;
+import dev.ensembled.reconciler.rollout.FaultTolerance;
 import dev.ensembled.reconciler.simulation.history.Event;
 import dev.ensembled.reconciler.simulation.history.EventType.Category;
 import dev.ensembled.reconciler.simulation.model.Disk.Content;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
 import java.util.List;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -75,8 +76,11 @@ public final class FaultInjector {
     }
 
     private void followAdvice() {
-        Matcher command = DELETE_CLAIMS.matcher(
-                Objects.requireNonNullElse(store.status().rollout().reason(), ""));
+        Matcher command = DELETE_CLAIMS.matcher(store.status().rollout().reason()
+                + store.status()
+                        .condition(FaultTolerance.CONDITION)
+                        .map(Condition::message)
+                        .orElse(""));
         List<String> claims = command.find() ? List.of(command.group(1).split(" ", -1)) : List.of();
         for (ModelMember member : cluster.members) {
             if (claims.contains(member.disk.volume().claim())) {

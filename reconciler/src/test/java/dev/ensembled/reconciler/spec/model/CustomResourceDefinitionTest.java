@@ -104,7 +104,7 @@ class CustomResourceDefinitionTest {
                         "recovering",
                         "stopped",
                         "rebalance",
-                        "rebuilt");
+                        "lostVolumes");
     }
 
     private static Map<String, JSONSchemaProps> properties() {
