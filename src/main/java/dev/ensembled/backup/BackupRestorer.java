@@ -9,6 +9,7 @@ import dev.ensembled.common.LogKey;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Backups.Filling;
 import dev.ensembled.reconciler.observed.Backups.Filling.State;
+import dev.ensembled.reconciler.rollout.Epochs;
 import dev.ensembled.reconciler.rollout.Release;
 import dev.ensembled.reconciler.rollout.Step;
 import dev.ensembled.reconciler.rollout.Upgrade;
@@ -20,7 +21,6 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus.Memory;
 import dev.ensembled.reconciler.spec.model.Recovery;
 import dev.ensembled.reconciler.spec.model.RestoreSource;
 import dev.ensembled.reconciler.spec.model.RestoreSpec;
-import dev.ensembled.reconciler.spec.model.Zxid;
 import dev.ensembled.reconciler.state.InMemoryState;
 import dev.ensembled.reconciler.state.PerEnsemble;
 import dev.ensembled.zookeeper.SessionlessSnapshot;
@@ -151,21 +151,20 @@ final class BackupRestorer {
     void begin(Desired desired, EnsembleStatus reported, Step.CheckBackup step) {
         begin(desired, reported, step.from(), name(step.from()) + " is being checked", () -> {
             boolean keepsTemplate = reported.memory().rollingBack().isPresent() && reported.isTrue(Release.PENDING);
-            withData(desired, step.from(), keepsTemplate, found -> {
+            return withData(desired, step.from(), keepsTemplate, found -> {
+                requireEpoch(Epochs.next(reported), found);
                 lastCheck.put(desired.id(), Check.of(found));
                 if (!step.servers().isEmpty()) {
                     data.requireVolumes(desired, step.servers());
                 }
+                return new Filling(State.CHECKED, "");
             });
-            return State.CHECKED;
         });
     }
 
     void begin(Desired desired, EnsembleStatus reported, Step.FillVolumes step) {
-        begin(desired, reported, step.from(), name(step.from()) + " is being put on the volumes", () -> {
-            withData(desired, step.from(), false, found -> fill(desired, step, found));
-            return State.DONE;
-        });
+        Work work = () -> withData(desired, step.from(), false, found -> fill(desired, step, found));
+        begin(desired, reported, step.from(), name(step.from()) + " is being put on the volumes", work);
     }
 
     private static String name(RestoreSource from) {
@@ -174,7 +173,7 @@ final class BackupRestorer {
 
     /** Returns the state after it. */
     private interface Work {
-        State run() throws IOException, InterruptedException;
+        Filling run() throws IOException, InterruptedException;
     }
 
     private void begin(Desired desired, EnsembleStatus reported, RestoreSource from, String what, Work work) {
@@ -198,7 +197,7 @@ final class BackupRestorer {
 
     private Filling ended(Desired desired, RestoreSource from, Work work) throws InterruptedException {
         try {
-            return new Filling(work.run(), "");
+            return work.run();
         } catch (IOException | RuntimeException | Error e) {
             String reason = Objects.requireNonNullElseGet(e.getMessage(), e::toString);
             LogEntry.of("backup not restored")
@@ -209,42 +208,51 @@ final class BackupRestorer {
         }
     }
 
-    private void fill(Desired desired, Step.FillVolumes step, Found found) throws IOException, InterruptedException {
+    private Filling fill(Desired desired, Step.FillVolumes step, Found found) throws IOException, InterruptedException {
+        long epoch = requireEpoch(step.epoch(), found);
         // A check reads the whole file twice, while the ensemble is down, so the last one holds for one attempt.
         Check check = lastCheck.remove(desired.id());
         if (check == null || !check.sha256().equals(found.sha256())) {
             check = Check.of(found);
         }
         Snapshot snapshot = new WithoutSessions(found.stored(), check.bytes());
-        long epoch = Zxid.parse(snapshot.zxid()) >>> Integer.SIZE;
-        data.fill(desired, step.servers(), step.membership(), step.epoch() + epoch, snapshot);
+        data.fill(desired, step.servers(), step.membership(), epoch, snapshot);
         LogEntry.of("volumes filled with a backup")
                 .with(LogKey.ENSEMBLE, desired.id())
                 .with(LogKey.WHAT, found.name())
                 .info(LOG);
+        return new Filling(State.DONE, "", epoch);
+    }
+
+    /** Returns the epoch with which the servers start from this data. */
+    private static long requireEpoch(long planned, Found found) throws IOException {
+        Optional<String> overflow = Epochs.overflow(planned, found.stored().zxid());
+        if (overflow.isPresent()) {
+            throw new IOException(overflow.get());
+        }
+        return Epochs.forData(planned, found.stored().zxid());
     }
 
     /** Data from which the servers of the spec can start, unless it is damaged. */
     private record Found(String name, String sha256, Snapshot stored) {}
 
     private interface Use {
-        void accept(Found found) throws IOException, InterruptedException;
+        Filling apply(Found found) throws IOException, InterruptedException;
     }
 
     /** @param keepsTemplate whether the servers come back with an older pod template than that of the spec */
-    private void withData(Desired desired, RestoreSource from, boolean keepsTemplate, Use use)
+    private Filling withData(Desired desired, RestoreSource from, boolean keepsTemplate, Use use)
             throws IOException, InterruptedException {
         if (from instanceof Recovery recovery) {
             try (Copy copy = data.copyOfVolumes(desired, recovery.source())) {
                 String name = "member " + recovery.source() + " at zxid 0x" + copy.zxid();
-                use.accept(new Found(name, copy.result().sha256(), copy));
+                return use.apply(new Found(name, copy.result().sha256(), copy));
             }
-        } else {
-            withBackup(desired, (RestoreSpec) from, keepsTemplate, use);
         }
+        return withBackup(desired, (RestoreSpec) from, keepsTemplate, use);
     }
 
-    private void withBackup(Desired desired, RestoreSpec from, boolean keepsTemplate, Use use)
+    private Filling withBackup(Desired desired, RestoreSpec from, boolean keepsTemplate, Use use)
             throws IOException, InterruptedException {
         EnsembleId id = from.ensemble() == null ? desired.id() : EnsembleId.of(from.ensemble());
         if (!id.namespace().equals(desired.id().namespace())
@@ -266,7 +274,7 @@ final class BackupRestorer {
                     "its data needs " + String.join(" and ", found.settings().keySet())
                             + ", which the servers may lack while a change is pending: finish or revert that change first");
         }
-        use.accept(new Found(id + " " + found.backup().time(), found.sha256(), catalog.open(found)));
+        return use.apply(new Found(id + " " + found.backup().time(), found.sha256(), catalog.open(found)));
     }
 
     /**

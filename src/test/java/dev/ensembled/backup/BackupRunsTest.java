@@ -14,6 +14,7 @@ import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Server;
+import dev.ensembled.reconciler.rollout.Epochs;
 import dev.ensembled.reconciler.rollout.Step;
 import dev.ensembled.reconciler.spec.model.Backup;
 import dev.ensembled.reconciler.spec.model.BackupSpec;
@@ -32,6 +33,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -82,6 +84,8 @@ class BackupRunsTest {
     private static final class FakeData implements EnsembleData {
         private volatile String problem;
         private volatile String filled;
+        private volatile String zxid = "500000007";
+        private volatile long filledEpoch;
         private final CountDownLatch interrupted = new CountDownLatch(1);
         private final CountDownLatch hanging = new CountDownLatch(1);
         private final AtomicInteger fills = new AtomicInteger();
@@ -103,7 +107,7 @@ class BackupRunsTest {
                 throw new IOException(problem);
             }
             return new Copy(
-                    new CopyScript.Result("500000007", 12, DATA.length, null),
+                    new CopyScript.Result(zxid, 12, DATA.length, null),
                     () -> new ByteArrayInputStream(DATA),
                     () -> {});
         }
@@ -112,6 +116,7 @@ class BackupRunsTest {
         public void fill(Desired desired, Set<Integer> servers, Membership membership, long epoch, Snapshot snapshot)
                 throws IOException, InterruptedException {
             fills.incrementAndGet();
+            filledEpoch = epoch;
             if (hangs) {
                 try {
                     hanging.countDown();
@@ -341,6 +346,72 @@ class BackupRunsTest {
                         .state())
                 .isEqualTo(Filling.State.DONE);
         assertThat(data.filled).isEqualTo("all the data with 0 sessions from epoch 1005");
+    }
+
+    /** The status starts empty, as for a new ensemble, and never learns an epoch from the servers. */
+    @ParameterizedTest
+    @CsvSource({"5, true", "5, false", "1500, false", "2101345303, true", "2101345303, false"})
+    void eachOfThirtyDrillsRaisesTheEpochByOneStep(long first, boolean takesNewBackups) throws IOException {
+        EnsembleStatus status = EnsembleStatus.empty();
+        long seen = first;
+        for (int drill = 0; drill < 30; drill++) {
+            if (drill == 0 || takesNewBackups) {
+                storeBackup(drill, seen);
+            }
+            Step.FillVolumes step = fill(Epochs.next(status));
+            status = step.recordIn(status, serving());
+
+            Backups done = run(step);
+            status = new Step.EndRestore().recordIn(status, serving().withBackups(done));
+
+            assertThat(done.filling().state()).isEqualTo(Filling.State.DONE);
+            assertThat(data.filledEpoch - seen).as("drill %d", drill).isBetween(999L, 1000L);
+            // The first election after the restore
+            seen = data.filledEpoch + 1;
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, 2147483000, restore a backup into a new", "2147483000, 0, restore an older backup into a new"})
+    void overflowOfTheEpochIsRefusedByTheCheckAndByTheFill(long ofBackup, long ofStatus, String todo)
+            throws IOException {
+        storeBackup(0, ofBackup);
+        EnsembleStatus status = fill(ofStatus).recordIn(EnsembleStatus.empty(), serving());
+
+        runs.begin(
+                desired(KAFKA, keepingIn("default")),
+                Observed.nothing(status),
+                new Step.CheckBackup(from("default"), Set.of()));
+
+        assertThat(awaitEnd().filling().detail()).contains("zxids overflow", todo);
+        assertThat(run(fill(Epochs.next(status))).filling().detail()).contains("zxids overflow", todo);
+        assertThat(data.fills).hasValue(0);
+    }
+
+    private void storeBackup(int day, long epoch) throws IOException {
+        data.zxid = Long.toHexString(epoch << Integer.SIZE | 7);
+        String time = Instant.parse("2026-01-01T03:00:00Z").plus(Duration.ofDays(day)).toString();
+        Destination destination = Destinations.of(Optional.empty(), Optional.of(dir.resolve("default")))
+                .named("default");
+        new Catalog(destination, KAFKA, Clock.systemUTC())
+                .add(new Backup(time, null, 12L, null, null, "3.9.5", null), data.copy(null, null), Map.of());
+    }
+
+    private static Step.FillVolumes fill(long epoch) {
+        return new Step.FillVolumes(from("default"), Set.of(1, 2, 3), Membership.ofFirst(1, 3, 0), epoch);
+    }
+
+    private Backups run(Step.FillVolumes step) {
+        runs.begin(desired(KAFKA, keepingIn("default")), serving(), step);
+        return awaitEnd();
+    }
+
+    private Backups awaitEnd() {
+        return Awaitility.await()
+                .pollInterval(Duration.ofMillis(2))
+                .until(
+                        () -> runs.observe(desired(KAFKA, keepingIn("default")), restoring("default")),
+                        backups -> backups.filling().state() != Filling.State.RUNNING);
     }
 
     @ParameterizedTest

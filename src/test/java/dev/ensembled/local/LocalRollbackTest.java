@@ -148,6 +148,45 @@ class LocalRollbackTest {
         assertThat(read()).isEqualTo("migrated");
     }
 
+    /** Earlier releases doubled the epoch with each restore, and reached this one after 21 of them. */
+    @Test
+    @Tag("long")
+    void hugeEpochGrowsByStepsAndItsOverflowStopsNoServer() throws Exception {
+        long huge = 2_101_345_303L;
+        restartAtEpoch(huge);
+        assertThat(await("--backup", backup, "--roll-back", ID, "--yes").code()).isZero();
+        String undo = ensemble.status().memory().rollback().undo();
+        assertThat(await("--backup", undo, "--roll-back", ID, "--yes").code()).isZero();
+
+        assertThat(read()).isEqualTo("migrated");
+        assertThat(epochOfAWrite()).isBetween(huge + 2_000, huge + 2_020);
+
+        restartAtEpoch(Integer.MAX_VALUE - 500);
+        CommandRun run = await("--backup", backup, "--roll-back", ID, "--yes");
+
+        assertThat(run.code()).isEqualTo(1);
+        assertThat(run.err()).contains("no data was changed", "zxids overflow");
+        assertThat(read()).isEqualTo("migrated");
+        assertThat(epochOfAWrite()).as("no election").isEqualTo(Integer.MAX_VALUE - 499);
+    }
+
+    private void restartAtEpoch(long epoch) throws Exception {
+        String tested =
+                ensemble.drive(result -> result.decision().isDone()).status().sanityTested();
+        for (String file : List.of("acceptedEpoch", "currentEpoch")) {
+            Files.writeString(dir.resolve("servers/streaming/kafka/1/data/version-2/" + file), Long.toString(epoch));
+        }
+        ensemble.signal("KILL", 1);
+        ensemble.drive(result ->
+                result.decision().isDone() && !tested.equals(result.status().sanityTested()));
+    }
+
+    private long epochOfAWrite() throws Exception {
+        try (CuratorFramework client = client()) {
+            return client.setData().forPath("/", new byte[0]).getMzxid() >>> Integer.SIZE;
+        }
+    }
+
     private static boolean isPaused(Result result) {
         return result.decision().closedGate().filter(Gate.PAUSED::equals).isPresent();
     }

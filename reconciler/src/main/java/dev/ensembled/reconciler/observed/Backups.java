@@ -16,9 +16,14 @@ public record Backups(Optional<BackupStatus> status, Filling filling) {
      * How far the volumes are filled.
      *
      * @param detail what is done, or why it failed and what to do; for people
+     * @param epoch the epoch that was written to the volumes; 0 until they are filled
      */
-    public record Filling(State state, String detail) {
+    public record Filling(State state, String detail, long epoch) {
         public static final Filling NOT_BEGUN = new Filling(State.NOT_BEGUN, "");
+
+        public Filling(State state, String detail) {
+            this(state, detail, 0);
+        }
 
         /** What is known of it. */
         public enum State {

@@ -7,7 +7,6 @@ import dev.ensembled.reconciler.observed.Volume;
 import dev.ensembled.reconciler.observed.Volume.Origin;
 import dev.ensembled.reconciler.spec.model.BackupSpec;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
-import dev.ensembled.reconciler.spec.model.EnsembleStatus.MemberStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Memory;
 import dev.ensembled.reconciler.spec.model.Recovery;
 import dev.ensembled.reconciler.spec.model.Requests;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.LongStream;
 
 /**
  * How an ensemble begins with a backup: a new one whose spec says so, or one that {@linkplain DataLoss lost a majority of its disks} and that a
@@ -34,9 +32,6 @@ import java.util.stream.LongStream;
  * </ol>
  */
 final class Restoration {
-    /** More elections than there were since the last report. */
-    static final long FAR_AHEAD = 1000;
-
     static final String CANCELLED = "a user cancelled it";
 
     private Restoration() {}
@@ -226,7 +221,8 @@ final class Restoration {
         }
         // The survivor gets the epoch that the others have got, since a server follows no leader of a lower one.
         boolean isSecondFill = from instanceof Recovery recovery && recovery.copy() != null;
-        return new Step.FillVolumes(from, servers, first, knownEpoch(situation) + (isSecondFill ? 0 : FAR_AHEAD));
+        EnsembleStatus status = situation.observed().status();
+        return new Step.FillVolumes(from, servers, first, isSecondFill ? Epochs.known(status) : Epochs.next(status));
     }
 
     /** The membership with which these members start. The status has no groups, weights and ports, so they are those of the spec. */
@@ -236,16 +232,5 @@ final class Restoration {
         Membership counted =
                 plain.voters().equals(wanted.voters()) ? plain.counting(wanted.groups(), wanted.weights()) : plain;
         return situation.desired().spec().tls().requiredForClients() ? counted.withTlsOnly(counted.ids()) : counted;
-    }
-
-    /** The version of the membership has the epoch of the leader that committed it, and is reported as soon as a server serves. */
-    private static long knownEpoch(Situation situation) {
-        EnsembleStatus status = situation.observed().status();
-        long committed = status.configVersion() == null ? 0 : Long.parseUnsignedLong(status.configVersion(), 16);
-        return LongStream.concat(
-                        LongStream.of(committed), status.members().stream().mapToLong(MemberStatus::zxidOrZero))
-                .map(zxid -> zxid >>> Integer.SIZE)
-                .max()
-                .orElse(0);
     }
 }

@@ -150,7 +150,7 @@ final class Rollback {
     private boolean servesRestoredData(RollbackRequest request) {
         return situation.observed().leader().isPresent()
                 && (situation.members().version() >>> Integer.SIZE)
-                        >= (request.configVersion() >>> Integer.SIZE) + Restoration.FAR_AHEAD;
+                        >= (request.configVersion() >>> Integer.SIZE) + Epochs.FAR_AHEAD;
     }
 
     private Optional<String> failure(RollbackRequest request) {

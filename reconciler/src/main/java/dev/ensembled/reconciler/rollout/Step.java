@@ -823,7 +823,7 @@ public sealed interface Step {
      *
      * @param servers the ids of those that have volumes, or get some. One that is not in the membership may join later, and must not begin
      *     with the former data
-     * @param epoch above any that a client knows: a server refuses clients that have seen a later transaction than it has
+     * @param epoch the lowest that the volumes may get; {@link Epochs#forData} raises it if the data is ahead of the status
      */
     record FillVolumes(RestoreSource from, Set<Integer> servers, Membership membership, long epoch) implements Step {
         public FillVolumes {
@@ -860,9 +860,18 @@ public sealed interface Step {
             return StepKind.EndingRestore;
         }
 
+        /** The epoch on the volumes is recorded before any client can see it, so that the next restore goes above it. */
         @Override
         public EnsembleStatus recordIn(EnsembleStatus status, Observed observed) {
-            return status.restored();
+            long epoch = observed.backups().filling().epoch();
+            if (epoch <= Epochs.known(status)) {
+                return status.restored();
+            }
+            return status.withMembership(
+                            Set.copyOf(status.voters()),
+                            Set.copyOf(status.observers()),
+                            Long.toHexString(epoch << Integer.SIZE))
+                    .restored();
         }
 
         @Override
