@@ -8,12 +8,9 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.zip.Adler32;
-import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
 import java.util.zip.GZIPInputStream;
@@ -21,7 +18,6 @@ import org.apache.jute.BinaryInputArchive;
 import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.InputArchive;
 import org.apache.jute.OutputArchive;
-import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.StatPersisted;
 import org.apache.zookeeper.server.persistence.FileHeader;
@@ -30,7 +26,7 @@ import org.apache.zookeeper.server.persistence.SnapStream;
 
 /**
  * A compressed snapshot without its sessions and their ephemeral znodes. A server that starts from it answers every earlier client with "session
- * expired" (docs/invariants.md, rule 15).
+ * expired" (docs/invariants.md, rule 15). The optional sections at the end are left out too, so that any server can read it.
  *
  * <p>It is rewritten while it is read, one znode at a time, so the memory does not depend on its size. The same file always yields the same bytes.
  * The last of them are returned only after the whole file has passed its checks. Confined to one thread.
@@ -41,10 +37,8 @@ public final class SessionlessSnapshot extends InputStream {
     /** A checksum and the string "/" follow each section of the file. */
     private static final int SEAL = Long.BYTES + Integer.BYTES + 1;
 
-    /** The section with a zxid, the version of the digest, and the digest of all znodes at that zxid. */
-    private static final int DIGEST_SECTION = Long.BYTES + Integer.BYTES + Long.BYTES + SEAL;
-
-    private static final int DIGEST_VERSION = 2;
+    /** A zxid, the version of the digest, and the digest of all znodes at that zxid. */
+    private static final int DIGEST = Long.BYTES + Integer.BYTES + Long.BYTES;
 
     private final InputStream file;
     private final ByteArrayOutputStream written = new ByteArrayOutputStream();
@@ -58,8 +52,6 @@ public final class SessionlessSnapshot extends InputStream {
     private CheckedOutputStream target;
     private InputArchive in;
     private OutputArchive out;
-    private long removedDigest;
-    private boolean isDigestKnown = true;
 
     /** Rewrites a part of the file, and returns the next one; null after the last. */
     private interface Part {
@@ -143,18 +135,16 @@ public final class SessionlessSnapshot extends InputStream {
         String path = in.readString("path");
         if (SnapshotZnodes.END.equals(path)) {
             out.writeString(path, "path");
-            seal();
+            SnapStream.checkSealIntegrity(source, in);
+            SnapStream.sealStream(target, out);
             return this::tail;
         }
         byte[] data = in.readBuffer("data");
         long acl = in.readLong("acl");
         StatPersisted stat = new StatPersisted();
         stat.deserialize(in, "statpersisted");
-        if (stat.getEphemeralOwner() > 0 || negativeSessions.contains(stat.getEphemeralOwner())) {
-            removedDigest += digest(path, data, stat);
-            // A server digests a path in the default charset of its JVM, which the file does not name.
-            isDigestKnown &= path.chars().allMatch(character -> character < 0x80);
-        } else {
+        boolean isEphemeral = stat.getEphemeralOwner() > 0 || negativeSessions.contains(stat.getEphemeralOwner());
+        if (!isEphemeral) {
             out.writeString(path, "path");
             out.writeBuffer(data, "data");
             out.writeLong(acl, "acl");
@@ -163,22 +153,16 @@ public final class SessionlessSnapshot extends InputStream {
         return this::znode;
     }
 
-    /** Two sections may follow, which only their sizes tell apart: the digest, and since version 3.9 the last zxid. */
+    /**
+     * Two sections may follow, which only their sizes tell apart: the digest, and since version 3.9 the last zxid. A server goes by its own
+     * settings instead, and rejects a file with other sections than it expects. It accepts a file with none.
+     */
     private Part tail() throws IOException {
-        if (follows(DIGEST_SECTION)) {
-            long zxid = in.readLong("zxid");
-            int version = in.readInt("digestVersion");
-            long digest = in.readLong("digest");
-            // A server does not compare a digest whose zxid is 0.
-            boolean isKnown = isDigestKnown && version == DIGEST_VERSION && zxid > 0;
-            out.writeLong(isKnown ? zxid : 0, "zxid");
-            out.writeInt(version, "digestVersion");
-            out.writeLong(isKnown ? digest - removedDigest : 0, "digest");
-            seal();
-        }
-        if (follows(1)) {
-            out.writeLong(in.readLong("lastZxid"), "lastZxid");
-            seal();
+        for (int section : new int[] {DIGEST, Long.BYTES}) {
+            if (follows(section + SEAL)) {
+                source.readNBytes(section);
+                SnapStream.checkSealIntegrity(source, in);
+            }
         }
         if (follows(1)) {
             throw new IOException(
@@ -193,33 +177,6 @@ public final class SessionlessSnapshot extends InputStream {
         int found = plain.readNBytes(bytes).length;
         plain.reset();
         return found == bytes;
-    }
-
-    private void seal() throws IOException {
-        SnapStream.checkSealIntegrity(source, in);
-        SnapStream.sealStream(target, out);
-    }
-
-    /** What a znode adds to the digest, which is a sum. ZooKeeper's {@code DigestCalculator} is not public. */
-    private static long digest(String path, byte[] data, StatPersisted stat) {
-        if (path.startsWith(ZooDefs.ZOOKEEPER_NODE_SUBTREE)) {
-            return 0;
-        }
-        CRC32 sum = new CRC32();
-        sum.update(path.getBytes(StandardCharsets.UTF_8));
-        sum.update(data == null ? new byte[0] : data);
-        sum.update(ByteBuffer.allocate(6 * Long.BYTES + 3 * Integer.BYTES)
-                .putLong(stat.getCzxid())
-                .putLong(stat.getMzxid())
-                .putLong(stat.getPzxid())
-                .putLong(stat.getCtime())
-                .putLong(stat.getMtime())
-                .putInt(stat.getVersion())
-                .putInt(stat.getCversion())
-                .putInt(stat.getAversion())
-                .putLong(stat.getEphemeralOwner())
-                .array());
-        return sum.getValue();
     }
 
     @Override

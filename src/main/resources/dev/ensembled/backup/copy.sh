@@ -41,15 +41,19 @@ fail() {
     exit 1
 }
 
-# Why a server ended, from what it logged last.
+# Why a server ended: its last error and the last exception's message, without the stack trace.
 reason() {
-    local code=$1 words
-    words=$(grep -vE $'^\t|^$|Exiting JVM' "$troubles" 2>/dev/null | tail -n 3 | cut -c 1-500 || true)
-    case "$words" in
-    *'No space left'*) echo "the disk is full: a backup needs room for the data twice. $words" ;;
-    *OutOfMemoryError*) echo "the heap is full: raise spec.jvm.heap. $words" ;;
-    '') echo "exit code $code$([ "$code" != 137 ] || echo ', as when the memory limit is reached')" ;;
-    *) echo "exit code $code: $words" ;;
+    local code=$1 exception='([a-z0-9]+\.)+[A-Za-z$]*(Exception|Error)' error cause words
+    # In local mode, a line also has the time, the thread and the class, and ends with its exception.
+    error=$(sed -nE "/Exiting JVM/d; s/(, exiting abnormally|: $exception).*//; s/^[0-9:, -]*ERROR +(\[.*\] [A-Za-z]+ - )?//p" \
+        "$troubles" 2>/dev/null | tail -n 1 || true)
+    cause=$(sed -nE "s/^(Caused by)?(: )?$exception: //p" "$troubles" 2>/dev/null | tail -n 1 || true)
+    words=$(cut -c 1-500 <<<"$error${error:+${cause:+: $cause}}")
+    case "$(tail -n 20 "$troubles" 2>/dev/null)" in
+    *'No space left'*) echo "the disk is full: a backup needs room for the data twice" ;;
+    *OutOfMemoryError*) echo "the heap is full: raise spec.jvm.heap" ;;
+    *'Unreasonable length'*) echo "a znode or transaction is too large to read: unless a file is damaged, raise -Djute.maxbuffer in spec.jvm.options" ;;
+    *) echo "exit code $code$([ "$code" != 137 ] || echo ', as when the memory limit is reached')${words:+: $words}" ;;
     esac
 }
 
@@ -114,9 +118,14 @@ clientPort=$port
 clientPortAddress=127.0.0.1
 admin.enableServer=false
 4lw.commands.whitelist=srvr
-# Without these, a server deletes TTL znodes: all, or those in the format of version 3.5.3, if the ensemble has that one.
+# Without this, a server deletes TTL znodes.
 extendedTypesEnabled=true
-$(grep -s '^emulate353TTLNodes=' "$zoo_cfg" || true)
+# The ensemble's settings that determine how znodes and transactions are read. Its JVM options are part of the command.
+$(grep -sE '^(emulate353TTLNodes|closeSessionTxn\.enabled|jute\.maxbuffer\.extrasize)=' "$zoo_cfg" || true)
+# These add sections to the end of a snapshot, and a server that expects other sections rejects the file. Without both, a server reads any
+# snapshot, and writes one that any server reads.
+digest.enabled=false
+serializeLastProcessedZxid.enabled=false
 # Without data it must not begin with an empty database.
 db.autocreate=false
 snapshot.compression.method=gz
@@ -202,7 +211,15 @@ prove() {
     mv "$backup/result.new" "$backup/result"
 }
 
-trap '[ -z "$server" ] || kill -KILL "$server" 2>/dev/null || true' EXIT
+finish() {
+    local code=$?
+    [ -z "$server" ] || kill -KILL "$server" 2>/dev/null || true
+    if ((code != 0)) && [ ! -s "$last_words" ]; then
+        echo "the script that copies the data failed with exit code $code: the disk may be full" >"$last_words"
+    fi
+}
+
+trap finish EXIT
 if [ -n "${ENSEMBLED_SOURCE_DATA:-}" ]; then take; else receive; fi
 pack "$@"
 prove "$@"

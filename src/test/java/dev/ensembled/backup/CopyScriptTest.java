@@ -75,7 +75,7 @@ class CopyScriptTest {
     void damagedSnapshotIsNoBackup(String damage, String message) throws Exception {
         assertThat(run(damage)).isEqualTo(1);
 
-        assertThat(dir.resolve("last-words")).content().contains(message);
+        assertThat(dir.resolve("last-words")).content().contains(message).doesNotContain("java.", "Exception");
         assertThat(data.resolve("backup/result")).doesNotExist();
     }
 
@@ -146,6 +146,9 @@ class CopyScriptTest {
                         + " >$ENSEMBLED_LOGS/troubles.log; exec sleep 100 | was disconnected 5 times",
                 "printf 'WARN  Exception when following the leader\\njava.io.IOException: Failed connect\\n%.0s' 1 2 3 4 5"
                         + " >$ENSEMBLED_LOGS/troubles.log; exec sleep 100 | it must reach the other servers",
+                "printf 'ERROR Unable to load database on disk\\njava.io.IOException: CRC check failed\\n\\tat a.B.c(B.java:1)\\n"
+                        + "Wrapped by: java.lang.RuntimeException: Unable to run\\nERROR Exiting JVM with code 1\\n'"
+                        + " >$ENSEMBLED_LOGS/troubles.log; exit 1 | exit code 1: Unable to load database on disk: CRC check failed",
                 "exit 3 | has ended: exit code 3",
                 "exit 137 | as when the memory limit is reached",
                 "echo 'ERROR java.io.IOException: No space left on device' >$ENSEMBLED_LOGS/troubles.log | the disk is full"

@@ -32,34 +32,30 @@ class SessionlessSnapshotTest {
 
     @ParameterizedTest
     @CsvSource({
-        "3.9, 3.9, true, ascii, matches",
-        "3.8, 3.8, true, ascii, matches",
-        "3.8, 3.9, true, ascii, matches",
-        "3.9, 3.9, false, ascii, none",
-        "3.8, 3.8, false, ascii, none",
-        "3.9, 3.9, true, umlaut, none"
+        "3.9, true, 3.9, true",
+        "3.9, true, 3.9, false",
+        "3.9, false, 3.9, true",
+        "3.9, false, 3.9, false",
+        "3.8, true, 3.8, true",
+        "3.8, true, 3.9, false",
+        "3.8, false, 3.9, true"
     })
-    void onlySessionsAndTheirZnodesAreGone(String writer, String reader, boolean digests, String name, String digest)
-            throws Exception {
-        run(writer, digests, "write", dir.toString(), name);
+    void onlySessionsAndTheirZnodesAreGoneWhateverTheDigestSettings(
+            String writer, boolean writesDigests, String reader, boolean readsDigests) throws Exception {
+        run(writer, writesDigests, "write", dir.toString());
         Path file = dir.resolve(SnapshotFiles.NAME);
         byte[] stored = Files.readAllBytes(file);
 
         Files.write(file, rewritten(stored));
 
-        assertThat(run(reader, digests, "load", dir.toString()).lines())
-                .contains(
-                        "sessions: 0",
-                        "children: [box, ttl, ttl353] of 6",
-                        "data: data",
-                        "read-only: true",
-                        "digest: " + digest);
+        assertThat(run(reader, readsDigests, "load", dir.toString()).lines())
+                .contains("sessions: 0", "children: [box, ttl, ttl353] of 6", "data: data", "read-only: true");
         assertThat(file).as("a second time").hasBinaryContent(rewritten(stored));
     }
 
     @Test
     void damagedSnapshotGetsNoNewSeal() throws Exception {
-        run("3.9", true, "write", dir.toString(), "ascii");
+        run("3.9", true, "write", dir.toString());
         byte[] stored = Files.readAllBytes(dir.resolve(SnapshotFiles.NAME));
         byte[] plain = new GZIPInputStream(new ByteArrayInputStream(stored)).readAllBytes();
         byte[] flipped = plain.clone();

@@ -23,7 +23,6 @@ import org.apache.zookeeper.txn.TxnHeader;
  * since tests run it with two versions of them.
  */
 final class SnapshotFiles {
-    /** Its zxid is below that of the digest, so the tree keeps the digest that it has loaded. */
     static final String NAME = "snapshot.1.gz";
 
     private static final long SESSION = 0x0100_0012_3456_0001L;
@@ -32,26 +31,25 @@ final class SnapshotFiles {
 
     private SnapshotFiles() {}
 
-    /** Takes {@code write DIRECTORY ascii|umlaut}, for the name of an ephemeral znode, or {@code load DIRECTORY}. */
+    /** Takes {@code write DIRECTORY} or {@code load DIRECTORY}. */
     public static void main(String[] arguments) throws IOException, KeeperException {
         Path directory = Path.of(arguments[1]);
         if (arguments[0].equals("write")) {
-            write(directory, arguments[2].equals("ascii") ? "mine" : "gr\u00fcn");
+            write(directory);
         } else {
             load(directory);
         }
     }
 
-    private static void write(Path directory, String ephemeral) throws IOException, KeeperException {
+    private static void write(Path directory) throws IOException, KeeperException {
         DataTree tree = new DataTree();
         tree.createNode("/app", null, Ids.READ_ACL_UNSAFE, 0, -1, 1, 10);
         tree.createNode("/app/box", new byte[0], Ids.OPEN_ACL_UNSAFE, Long.MIN_VALUE, -1, 2, 20);
         tree.createNode("/app/ttl", null, Ids.OPEN_ACL_UNSAFE, 0xff00_0000_0001_0000L, -1, 3, 30);
         tree.createNode("/app/ttl353", null, Ids.OPEN_ACL_UNSAFE, 0x8000_0000_0001_0000L, -1, 4, 40);
-        tree.createNode("/app/" + ephemeral, new byte[100_000], Ids.CREATOR_ALL_ACL, SESSION, -1, 5, 50);
+        tree.createNode("/app/mine", new byte[100_000], Ids.CREATOR_ALL_ACL, SESSION, -1, 5, 50);
         tree.createNode("/app/high", null, Ids.OPEN_ACL_UNSAFE, SESSION_OF_SERVER_200, -1, 6, 60);
         tree.createNode("/app/orphan", null, Ids.OPEN_ACL_UNSAFE, FORGOTTEN_SESSION, -1, 7, 70);
-        tree.createNode("/zookeeper/undigested", null, Ids.OPEN_ACL_UNSAFE, SESSION, -1, 8, 80);
         tree.processTxn(
                 new TxnHeader(SESSION, 1, 9, 90, OpCode.setData), new SetDataTxn("/app", "data".getBytes(UTF_8), 1));
         new FileSnap(directory.toFile())
@@ -73,8 +71,5 @@ final class SnapshotFiles {
         System.out.println("children: " + children + " of " + (stat.getCversion() + stat.getNumChildren()) / 2);
         System.out.println("data: " + new String(tree.getData("/app", stat, null), UTF_8));
         System.out.println("read-only: " + tree.getACL("/app", stat).equals(Ids.READ_ACL_UNSAFE));
-        DataTree.ZxidDigest stored = tree.getDigestFromLoadedSnapshot();
-        System.out.println("digest: "
-                + (stored == null ? "none" : stored.getDigest() == tree.getTreeDigest() ? "matches" : "differs"));
     }
 }

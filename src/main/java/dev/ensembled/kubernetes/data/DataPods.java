@@ -263,6 +263,8 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set) {
                 .withReadinessProbe(null)
                 .withLivenessProbe(null)
                 .withLifecycle(null)
+                // The servers' policy would report the end of the log, with its stack traces, as the reason of a kill.
+                .withTerminationMessagePolicy("File")
                 .removeMatchingFromEnv(variable -> variable.getName().equals(StartPermitText.POD_UID))
                 .addToEnv(new EnvVar(StartPermitText.POD_UID, NO_SERVER, null))
                 .build();

@@ -124,9 +124,7 @@ public final class SpecPlans {
                         changes,
                         action == Action.KEEP ? Optional.empty() : Optional.of(wanted),
                         moved.map(Relocation::movedFrom).orElse(null))
-                .with(
-                        Optional.empty(),
-                        DataSettings.loweredMaxBuffer(before.get().spec(), wanted));
+                .with(Optional.empty(), DataSettings.warning(before.get().spec(), wanted));
     }
 
     private static String reason(StoredEnsemble before, Optional<String> moved) {

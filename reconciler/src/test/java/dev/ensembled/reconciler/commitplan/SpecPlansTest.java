@@ -86,6 +86,39 @@ class SpecPlansTest {
         }
     }
 
+    /** Each side is a version, then the settings that are false. */
+    @ParameterizedTest
+    @CsvSource({
+        "3.9.5, 3.9.5 digest, true",
+        "3.8.6, 3.9.5 digest, true",
+        "3.9.5 digest, 3.9.5, true",
+        "3.9.5, 3.9.5 digest serializeLastProcessedZxid, false",
+        "3.9.5, 3.9.5 serializeLastProcessedZxid, false",
+        "3.8.6, 3.8.6 digest, false",
+        "3.8.6 digest, 3.9.5 digest, false"
+    })
+    void changeAfterWhichServersCannotReadTheirSnapshotsIsWarnedOf(String before, String after, boolean warns) {
+        stores(KAFKA, disabling(before), "kafka.yaml");
+        defines(KAFKA, disabling(after), "kafka.yaml");
+
+        if (warns) {
+            assertThat(of(KAFKA).reason()).contains("cannot read its snapshots");
+        } else {
+            assertThat(of(KAFKA).reason()).isNull();
+        }
+    }
+
+    private static EnsembleSpec disabling(String words) {
+        List<String> all = List.of(words.split(" ", -1));
+        return SpecSketch.of(3)
+                .version(all.get(0))
+                .options(all.stream()
+                        .skip(1)
+                        .map(feature -> "-Dzookeeper." + feature + ".enabled=false")
+                        .toList())
+                .build();
+    }
+
     private static EnsembleSpec withMaxBuffer(String bytes) {
         return SpecSketch.of(3)
                 .options(bytes == null ? List.of() : List.of("-Djute.maxbuffer=" + bytes))

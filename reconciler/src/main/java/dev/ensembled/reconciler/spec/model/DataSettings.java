@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The settings without which servers lose data that an ensemble has, or cannot read it. */
 public final class DataSettings {
@@ -18,13 +19,18 @@ public final class DataSettings {
 
     private static final long DEFAULT_MAX_BUFFER = 0xfffff;
 
+    private static final String DIGEST = "digest.enabled";
+
+    /** Since ZooKeeper 3.9. */
+    private static final String LAST_ZXID = "serializeLastProcessedZxid.enabled";
+
     private DataSettings() {}
 
     /** Returns those that a spec has, for a backup of the data. */
     public static SortedMap<String, String> of(EnsembleSpec spec) {
         SortedMap<String, String> settings = new TreeMap<>();
         TIME_TO_LIVE.stream()
-                .filter(key -> "true".equals(spec.config().get(key)))
+                .filter(key -> value(spec, key).equals(Optional.of("true")))
                 .forEach(key -> settings.put(key, "true"));
         spec.jvm().options().stream()
                 .filter(option -> option.startsWith(OPTION))
@@ -32,15 +38,53 @@ public final class DataSettings {
         return settings;
     }
 
+    /** A key of zoo.cfg that ZooKeeper turns into a system property can also be set as a JVM option. The last option counts. */
+    private static Optional<String> value(EnsembleSpec spec, String key) {
+        String prefix = "-Dzookeeper." + key + "=";
+        return Optional.ofNullable(spec.config().get(key)).or(() -> spec.jvm().options().stream()
+                .filter(option -> option.startsWith(prefix))
+                .map(option -> option.substring(prefix.length()))
+                .reduce((earlier, later) -> later));
+    }
+
     /** Returns the key for znodes with a time to live that a spec does not mention, although the data needs it. */
     public static Optional<String> removed(Map<String, String> needed, EnsembleSpec spec) {
         return TIME_TO_LIVE.stream()
-                .filter(key -> needed.containsKey(key) && !spec.config().containsKey(key))
+                .filter(key -> needed.containsKey(key) && value(spec, key).isEmpty())
                 .findFirst();
     }
 
-    /** Returns a warning if a change lowers a raised {@code jute.maxbuffer}. Only the servers' files show whether it is still needed. */
-    public static Optional<String> loweredMaxBuffer(EnsembleSpec before, EnsembleSpec after) {
+    /** Returns a warning if restarted servers may be unable to read their files after a change. */
+    public static Optional<String> warning(EnsembleSpec before, EnsembleSpec after) {
+        return Stream.of(loweredMaxBuffer(before, after), changedDigest(before, after))
+                .flatMap(Optional::stream)
+                .reduce((first, second) -> first + ". " + second);
+    }
+
+    /**
+     * A snapshot ends with up to two sections, the digest and the last zxid, and a server takes the first one for the kind that it would write
+     * itself. A server that writes neither section reads any snapshot, and any server reads a snapshot without both.
+     */
+    private static Optional<String> changedDigest(EnsembleSpec before, EnsembleSpec after) {
+        if (isEnabled(before, DIGEST) == isEnabled(after, DIGEST) || !hasSections(before) || !hasSections(after)) {
+            return Optional.empty();
+        }
+        return Optional.of("warning: after this change of " + DIGEST + ", a restarted server cannot read its snapshots,"
+                + " so the rollout can stall, and an ensemble with fewer than three voters goes down. Set both "
+                + DIGEST
+                + " and " + LAST_ZXID + " to false instead (docs/spec.md#change-the-data-format)");
+    }
+
+    private static boolean hasSections(EnsembleSpec spec) {
+        return isEnabled(spec, DIGEST) || (!spec.version().startsWith("3.8.") && isEnabled(spec, LAST_ZXID));
+    }
+
+    private static boolean isEnabled(EnsembleSpec spec, String key) {
+        return value(spec, key).map(Boolean::parseBoolean).orElse(true);
+    }
+
+    /** Only the servers' files show whether a raised {@code jute.maxbuffer} is still needed. */
+    private static Optional<String> loweredMaxBuffer(EnsembleSpec before, EnsembleSpec after) {
         long from = maxBuffer(of(before));
         long to = maxBuffer(of(after));
         return from > DEFAULT_MAX_BUFFER && to < from

@@ -6,6 +6,7 @@ import dev.ensembled.reconciler.spec.Specs;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DataSettingsTest {
     @ParameterizedTest
@@ -16,14 +17,26 @@ class DataSettingsTest {
         "-Djute.maxbuffer=8388608,"
     })
     void restoreNeedsAtLeastTheBufferOfTheBackup(String option, String missing) {
-        EnsembleSpec spec = Specs.read(Specs.with("jvm: {options: [" + option + "]}"))
-                .ensembles()
-                .get(0)
-                .resource()
-                .getSpec();
+        EnsembleSpec spec = spec("jvm: {options: [" + option + "]}");
 
         assertThat(DataSettings.missing(Map.of("jute.maxbuffer", "0x400000"), spec)
                         .orElse(null))
                 .isEqualTo(missing);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"config: {extendedTypesEnabled: true}", "jvm: {options: [-Dzookeeper.extendedTypesEnabled=true]}"
+            })
+    void timeToLiveCountsInConfigAndAsAJvmOption(String setting) {
+        Map<String, String> needed = DataSettings.of(spec(setting));
+
+        assertThat(needed).isEqualTo(Map.of("extendedTypesEnabled", "true"));
+        assertThat(DataSettings.missing(needed, spec(setting))).isEmpty();
+        assertThat(DataSettings.missing(needed, spec("config: {}"))).contains("spec.config.extendedTypesEnabled: true");
+    }
+
+    private static EnsembleSpec spec(String line) {
+        return Specs.read(Specs.with(line)).ensembles().get(0).resource().getSpec();
     }
 }

@@ -1,0 +1,220 @@
+package dev.ensembled.local;
+
+import static dev.ensembled.local.LocalEnsemble.ID;
+import static dev.ensembled.local.LocalEnsemble.address;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ensembled.backup.Copy;
+import dev.ensembled.backup.EnsembleData;
+import dev.ensembled.reconciler.cycle.Outcome;
+import dev.ensembled.reconciler.cycle.ReconcileCycle.Result;
+import dev.ensembled.reconciler.desired.Desired;
+import dev.ensembled.reconciler.observed.Member;
+import dev.ensembled.reconciler.observed.Membership;
+import dev.ensembled.reconciler.observed.Observed;
+import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.stub.RolloutBuilder;
+import dev.ensembled.stub.SpecBuilder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A real server with the settings that change the format of snapshots or transaction logs. */
+@Timeout(300)
+class LocalDataFormatsTest {
+    private static final String NO_DIGEST = "digest.enabled=false";
+    private static final String NO_SECTIONS = NO_DIGEST + " serializeLastProcessedZxid.enabled=false";
+
+    @TempDir
+    Path dir;
+
+    private LocalEnsemble ensemble;
+
+    @BeforeEach
+    void open() throws IOException {
+        ensemble = new LocalEnsemble(dir);
+    }
+
+    @AfterEach
+    void endEveryServer() throws IOException {
+        ensemble.close();
+    }
+
+    @Test
+    void backupWithoutDigestsIsRestoredWithThem() throws Exception {
+        backupIsRestoredWithOtherSettings(NO_DIGEST, "");
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({
+        "'', digest.enabled=false",
+        "-Dzookeeper.digest.enabled=false -Dzookeeper.snapshot.compression.method=snappy, snapshot.compression.method=gz",
+        "snapshot.compression.method=gz serializeLastProcessedZxid.enabled=false closeSessionTxn.enabled=false,"
+                + " snapshot.compression.method=snappy digest.enabled=false"
+    })
+    void backupIsRestoredWithOtherSettings(String before, String after) throws Exception {
+        Desired first = desired(before);
+        Membership members = write(ensemble.settle(first));
+
+        try (Copy backup = data().copy(first, members)) {
+            stop(first);
+            restore(desired(after), members, backup);
+        }
+    }
+
+    /** A backup's own log is nearly empty, so only a recovery shows that the transactions of these settings are read. */
+    @Tag("long")
+    @Test
+    void survivorIsReadWithTheSettingsOfItsLog() throws Exception {
+        Desired desired = desired(NO_DIGEST + " jute.maxbuffer.extrasize=4194304 snapshot.compression.method=snappy");
+        Observed serving = ensemble.settle(desired);
+        Membership members = write(serving);
+        // Closing this session is one transaction of more than twice jute.maxbuffer.
+        ZooKeeper client = LoadingClient.connect(address(serving, 1).toString());
+        for (int batch = 0; batch < 35; batch++) {
+            client.multi(IntStream.range(batch * 100, batch * 100 + 100)
+                    .mapToObj(
+                            n -> Op.create("/" + "e".repeat(700) + n, null, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL))
+                    .toList());
+        }
+        client.close(1_000);
+        stop(desired);
+
+        try (Copy survivor = data().copyOfVolumes(desired, 1)) {
+            restore(desired, members, survivor);
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void singleServerKeepsItsDataThroughTheChangesThatGetNoWarning() throws Exception {
+        write(ensemble.settle(desired("")));
+
+        for (String settings : List.of(
+                "snapshot.compression.method=snappy closeSessionTxn.enabled=false",
+                "snapshot.compression.method=gz serializeLastProcessedZxid.enabled=false",
+                "",
+                NO_SECTIONS)) {
+            assertEveryServerHasTheWrite(ensemble.settle(desired(settings)));
+        }
+        assertThat(dir.resolve("servers/streaming/kafka/1/data/aside")).doesNotExist();
+    }
+
+    /** The server takes checksum or digest bytes for a length, so the gate is either data-lost or member-max-buffer. */
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"'', digest.enabled=false", "digest.enabled=false, ''"})
+    void serverThatCannotReadItsSnapshotsComesBackByTheAdvice(String before, String after) throws Exception {
+        write(ensemble.settle(desired(before)));
+
+        ensemble.accept(desired(after).spec());
+
+        assertThat(ensemble.drive(Result::stalled).decision().reason())
+                .contains("digest.enabled was changed", "set it and serializeLastProcessedZxid.enabled to false");
+        assertEveryServerHasTheWrite(ensemble.settle(desired(NO_SECTIONS)));
+    }
+
+    @Tag("long")
+    @Test
+    void digestsCanBeEnabledOnceASnapshotWasWrittenWithoutBothSections() throws Exception {
+        write(ensemble.settle(desired(NO_DIGEST)));
+        // A leader writes a snapshot when it starts.
+        ensemble.settle(desired(NO_SECTIONS));
+
+        assertEveryServerHasTheWrite(ensemble.settle(desired("")));
+    }
+
+    @Tag("long")
+    @Test
+    void unreadableDataIsReportedInOneLine() throws Exception {
+        Desired desired = desired("");
+        ensemble.settle(desired);
+        stop(desired);
+        try (Stream<Path> files = Files.list(dir.resolve("servers/streaming/kafka/1/data/version-2"))) {
+            for (Path snapshot :
+                    files.filter(file -> file.toString().contains("snapshot.")).toList()) {
+                byte[] bytes = Files.readAllBytes(snapshot);
+                bytes[0]++;
+                Files.write(snapshot, bytes);
+            }
+        }
+
+        assertThatThrownBy(() -> data().copyOfVolumes(desired, 1))
+                .hasMessage("the server that writes the snapshot has ended: exit code 1: Unexpected exception: Not able"
+                        + " to find valid snapshots in ./data/version-2");
+    }
+
+    /** @param settings lines of zoo.cfg and JVM options, separated by spaces */
+    private static Desired desired(String settings) {
+        Map<String, String> config = new HashMap<>();
+        List<String> options = new ArrayList<>();
+        for (String setting : settings.split(" ", -1)) {
+            if (setting.startsWith("-D")) {
+                options.add(setting);
+            } else if (!setting.isEmpty()) {
+                String[] parts = setting.split("=", 2);
+                config.put(parts[0], parts[1]);
+            }
+        }
+        return Desired.of(
+                ID,
+                SpecBuilder.voters(1)
+                        .config(config)
+                        .jvm("128Mi", options.toArray(String[]::new))
+                        .rollout(RolloutBuilder.unsettled())
+                        .build(),
+                1);
+    }
+
+    private EnsembleData data() {
+        return ensemble.platform().data();
+    }
+
+    private static Membership write(Observed serving) throws Exception {
+        ZooKeeper client = LoadingClient.connect(address(serving, 1).toString());
+        client.create("/kept", new byte[7], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        client.close(1_000);
+        return Membership.newest(serving.members().stream().map(Member::server)).orElseThrow();
+    }
+
+    private void stop(Desired desired) {
+        Step.ScaleDown stop = new Step.ScaleDown(ensemble.observe(desired).replicas(), 0, List.of());
+        assertThat(ensemble.platform().act(desired, stop)).isInstanceOf(Outcome.Applied.class);
+    }
+
+    private void restore(Desired desired, Membership members, Copy copy) throws Exception {
+        data().fill(desired, members.ids(), members, 1000, copy);
+        assertThat(ensemble.apply(desired)).isInstanceOf(Outcome.Applied.class);
+        assertEveryServerHasTheWrite(ensemble.await(desired, LocalEnsemble::allServe));
+    }
+
+    private static void assertEveryServerHasTheWrite(Observed observed) throws Exception {
+        assertThat(observed.members()).isNotEmpty();
+        for (Member member : observed.members()) {
+            ZooKeeper client =
+                    LoadingClient.connect(address(observed, member.id()).toString());
+            assertThat(client.getData("/kept", false, null)).hasSize(7);
+            client.close(1_000);
+        }
+    }
+}
