@@ -31,7 +31,8 @@ public enum Cause {
             "Unreasonable length = ([1-4]?[0-9]{1,8})\\b",
             "A znode or a transaction is larger than jute.maxbuffer allows",
             "revert the change that lowered the limit, or set -Djute.maxbuffer=%s or more in spec.jvm.options and"
-                    + " push. No data is lost"),
+                    + " push. If digest.enabled was changed, set it and serializeLastProcessedZxid.enabled to false"
+                    + " instead. No data is lost"),
 
     /** The check before the start reports this; ZooKeeper itself only finds that the header of the file is invalid. */
     LOG_OF_ZEROS(

@@ -197,7 +197,7 @@ final class DataLoss {
                                         ? ""
                                         : ". The status is lost too, so the membership is unknown: if the last"
                                                 + " change keeps the members that still have data from serving, revert it first")
-                                + restoredHint(situation, lost)
+                                + digestHint(lost) + restoredHint(situation, lost)
                                 + advice.fromSurvivor()
                                 + advice.fromBackup(backup -> Requests.command(
                                         situation.desired().id(),
@@ -231,6 +231,17 @@ final class DataLoss {
     private static String newRequest(Situation situation, String source) {
         String first = source + ",1";
         return first.equals(situation.observed().status().memory().handledRestore()) ? source + ",2" : first;
+    }
+
+    /** Intact snapshots look damaged to a server with other settings, and a restore would lose writes for nothing. */
+    private static String digestHint(List<Member> lost) {
+        boolean isUnreadable = lost.stream()
+                .flatMap(member -> member.instance().stream())
+                .anyMatch(instance -> instance.disk() == Instance.Disk.CORRUPT);
+        return isUnreadable
+                ? ". If digest.enabled was changed, the data is intact: set it and serializeLastProcessedZxid.enabled to"
+                        + " false instead, and push"
+                : "";
     }
 
     /** How to use volumes that were restored from another ensemble; only while no server of this one has ever served. */
