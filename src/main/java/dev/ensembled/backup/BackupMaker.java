@@ -131,20 +131,21 @@ final class BackupMaker {
         String began = clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
         try {
             Catalog catalog = catalog(id, spec);
-            Backup made;
-            try (Copy copy = data.copy(desired, committed)) {
-                Backup begun = new Backup(
-                        began,
-                        null,
-                        copy.result().znodes(),
-                        null,
-                        null,
-                        version,
-                        step.upgrade().orElse(null),
-                        step.rollback().orElse(null),
-                        step.stop().orElse(null));
-                made = catalog.add(begun, copy, DataSettings.of(desired.spec()));
-            }
+            Backup made = EvictedException.retrying(() -> {
+                try (Copy copy = data.copy(desired, committed)) {
+                    Backup begun = new Backup(
+                            began,
+                            null,
+                            copy.result().znodes(),
+                            null,
+                            null,
+                            version,
+                            step.upgrade().orElse(null),
+                            step.rollback().orElse(null),
+                            step.stop().orElse(null));
+                    return catalog.add(begun, copy, DataSettings.of(desired.spec()));
+                }
+            });
             LogEntry.of("backup made")
                     .with(LogKey.ENSEMBLE, id)
                     .with(LogKey.WHAT, made.time())

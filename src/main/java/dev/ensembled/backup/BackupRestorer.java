@@ -1,5 +1,6 @@
 package dev.ensembled.backup;
 
+import dev.ensembled.backup.EvictedException.Work;
 import dev.ensembled.backup.destination.BackupRecord;
 import dev.ensembled.backup.destination.Catalog;
 import dev.ensembled.backup.destination.Destinations;
@@ -163,7 +164,7 @@ final class BackupRestorer {
     }
 
     void begin(Desired desired, EnsembleStatus reported, Step.FillVolumes step) {
-        Work work = () -> withData(desired, step.from(), false, found -> fill(desired, step, found));
+        Work<Filling> work = () -> withData(desired, step.from(), false, found -> fill(desired, step, found));
         begin(desired, reported, step.from(), name(step.from()) + " is being put on the volumes", work);
     }
 
@@ -171,12 +172,7 @@ final class BackupRestorer {
         return from instanceof Recovery recovery ? "the data of member " + recovery.source() : "the backup";
     }
 
-    /** Returns the state after it. */
-    private interface Work {
-        Filling run() throws IOException, InterruptedException;
-    }
-
-    private void begin(Desired desired, EnsembleStatus reported, RestoreSource from, String what, Work work) {
+    private void begin(Desired desired, EnsembleStatus reported, RestoreSource from, String what, Work<Filling> work) {
         EnsembleId id = desired.id();
         int failures = Optional.ofNullable(begun.get(id))
                 .filter(last -> last.from().equals(from) && last.filling().state() != State.CHECKED)
@@ -195,9 +191,9 @@ final class BackupRestorer {
         });
     }
 
-    private Filling ended(Desired desired, RestoreSource from, Work work) throws InterruptedException {
+    private Filling ended(Desired desired, RestoreSource from, Work<Filling> work) throws InterruptedException {
         try {
-            return work.run();
+            return EvictedException.retrying(work);
         } catch (IOException | RuntimeException | Error e) {
             String reason = Objects.requireNonNullElseGet(e.getMessage(), e::toString);
             LogEntry.of("backup not restored")

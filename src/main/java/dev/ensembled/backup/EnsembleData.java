@@ -8,7 +8,8 @@ import java.util.Set;
 
 /**
  * Copies the data of an ensemble, and replaces it, on the platform on which its servers run. Calls block until they are done; a thread that is
- * interrupted ends its call, and nothing of it stays behind. Messages of exceptions are for people, and say what to do.
+ * interrupted ends its call, and nothing of it stays behind. Messages of exceptions are for people, and say what to do. An
+ * {@link EvictedException} means that the call, or the reading of its copy, was disrupted and may be repeated.
  */
 public interface EnsembleData {
     /**

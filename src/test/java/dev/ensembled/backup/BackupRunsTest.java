@@ -89,12 +89,15 @@ class BackupRunsTest {
         private final CountDownLatch interrupted = new CountDownLatch(1);
         private final CountDownLatch hanging = new CountDownLatch(1);
         private final AtomicInteger fills = new AtomicInteger();
+        private final AtomicInteger evictions = new AtomicInteger();
         private volatile boolean hangs;
         private volatile boolean hasLeftovers;
         private final AtomicInteger failingCleanups = new AtomicInteger();
 
         @Override
-        public void requireVolumes(Desired desired, Set<Integer> servers) {}
+        public void requireVolumes(Desired desired, Set<Integer> servers) throws IOException {
+            evict();
+        }
 
         @Override
         public Copy copyOfVolumes(Desired desired, int member) throws IOException {
@@ -108,14 +111,24 @@ class BackupRunsTest {
             }
             return new Copy(
                     new CopyScript.Result(zxid, 12, DATA.length, null),
-                    () -> new ByteArrayInputStream(DATA),
+                    () -> {
+                        evict();
+                        return new ByteArrayInputStream(DATA);
+                    },
                     () -> {});
+        }
+
+        private void evict() throws EvictedException {
+            if (evictions.getAndDecrement() > 0) {
+                throw new EvictedException("the pod was evicted");
+            }
         }
 
         @Override
         public void fill(Desired desired, Set<Integer> servers, Membership membership, long epoch, Snapshot snapshot)
                 throws IOException, InterruptedException {
             fills.incrementAndGet();
+            evict();
             filledEpoch = epoch;
             if (hangs) {
                 try {
@@ -264,6 +277,32 @@ class BackupRunsTest {
         assertThat(await(kafka, status -> status.newest().isPresent()).failed()).isNull();
     }
 
+    /** A failure would cancel a rollback. */
+    @Test
+    void evictionIsNoFailureOfABackupACheckOrAFill() {
+        data.evictions.set(2);
+        backUp("default");
+
+        data.evictions.set(2);
+        runs.begin(desired(KAFKA, keepingIn("default")), serving(), new Step.CheckBackup(from("default"), Set.of(1)));
+        assertThat(awaitEnd().filling().state()).isEqualTo(Filling.State.CHECKED);
+
+        data.evictions.set(2);
+        assertThat(run(fill(1000)).filling().state()).isEqualTo(Filling.State.DONE);
+    }
+
+    @Test
+    void evictionOfEveryAttemptIsReported() {
+        Desired kafka = desired(KAFKA, keepingIn("default"));
+        firstReport(kafka, EnsembleStatus.empty());
+        data.evictions.set(Integer.MAX_VALUE);
+
+        runs.begin(kafka, serving(), new Step.BackUp(Optional.empty(), Optional.empty()));
+
+        assertThat(await(kafka, status -> status.failed() != null).failed().message())
+                .contains("the pod was evicted");
+    }
+
     /** A destination such as a bucket whose rules protect backups from whoever has the key of the daemon. */
     private record Undeletable(Destination real, CountDownLatch tried) implements Destination {
         @Override
@@ -390,7 +429,8 @@ class BackupRunsTest {
 
     private void storeBackup(int day, long epoch) throws IOException {
         data.zxid = Long.toHexString(epoch << Integer.SIZE | 7);
-        String time = Instant.parse("2026-01-01T03:00:00Z").plus(Duration.ofDays(day)).toString();
+        String time =
+                Instant.parse("2026-01-01T03:00:00Z").plus(Duration.ofDays(day)).toString();
         Destination destination = Destinations.of(Optional.empty(), Optional.of(dir.resolve("default")))
                 .named("default");
         new Catalog(destination, KAFKA, Clock.systemUTC())

@@ -20,6 +20,7 @@ import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.spec.model.ZooKeeperEnsemble;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import java.io.IOException;
@@ -241,6 +242,11 @@ class KubernetesDataIT extends KubernetesFixture {
     }
 
     private void apply(Desired desired) {
+        ZooKeeperEnsemble owner = new ZooKeeperEnsemble();
+        owner.getMetadata().setNamespace(cluster.namespace);
+        owner.getMetadata().setName(desired.id().name());
+        owner.setSpec(desired.spec());
+        cluster.client.resource(owner).serverSideApply();
         Observed seen = platform.observe(desired, FORMED, ReadMode.FRESH);
         assertThat(platform.act(
                         desired,

@@ -1,5 +1,6 @@
 package dev.ensembled.kubernetes.data;
 
+import dev.ensembled.backup.EvictedException;
 import dev.ensembled.common.LogEntry;
 import dev.ensembled.common.LogKey;
 import dev.ensembled.kubernetes.client.ApiFailure;
@@ -45,8 +46,8 @@ record DataPod(KubernetesClient client, Pod pod) {
         while (System.nanoTime() - began < PATIENCE.toNanos()) {
             try {
                 Pod now = resource().get();
-                if (now == null) {
-                    throw new IOException(name() + " was deleted while it worked");
+                if (isRemoved(now)) {
+                    throw evicted();
                 }
                 Optional<String> end = end(now);
                 if (end.isPresent()) {
@@ -65,6 +66,23 @@ record DataPod(KubernetesClient client, Pod pod) {
             Thread.sleep(POLL_MILLIS);
         }
         throw new IOException(name() + " does not start: " + held);
+    }
+
+    /** A command in a pod that is being removed fails in many ways, none of which names that cause. */
+    IOException explain(IOException failure) {
+        try {
+            return isRemoved(resource().get()) ? evicted() : failure;
+        } catch (KubernetesClientException e) {
+            return failure;
+        }
+    }
+
+    private static boolean isRemoved(Pod now) {
+        return now == null || now.getMetadata().getDeletionTimestamp() != null;
+    }
+
+    private EvictedException evicted() {
+        return new EvictedException(name() + " was evicted or deleted before it finished");
     }
 
     private static boolean isReady(Pod pod) {
@@ -106,7 +124,11 @@ record DataPod(KubernetesClient client, Pod pod) {
 
     /** Starts a process in the pod. */
     PodProcess run(String... command) throws IOException {
-        return PodProcess.start(resource().inContainer(DataPods.SERVER), command);
+        try {
+            return PodProcess.start(resource().inContainer(DataPods.SERVER), command);
+        } catch (IOException e) {
+            throw explain(e);
+        }
     }
 
     /** Returns what a short command writes. */
@@ -120,6 +142,8 @@ record DataPod(KubernetesClient client, Pod pod) {
             }
             process.await();
             return output.toString(StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw explain(e);
         }
     }
 

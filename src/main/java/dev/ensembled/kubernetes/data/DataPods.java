@@ -11,9 +11,13 @@ import dev.ensembled.reconciler.desired.StartPermitText;
 import dev.ensembled.reconciler.desired.StatefulSetPods;
 import dev.ensembled.reconciler.observed.Instance.StartPermit;
 import dev.ensembled.reconciler.observed.Membership;
+import dev.ensembled.reconciler.spec.model.ZooKeeperEnsemble;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -36,8 +40,10 @@ import java.util.function.Function;
  * The pods that copy or replace the data of an ensemble. They are made from the pod template of its servers, so that the image, the
  * credentials, the rights and the memory are those with which a server can read the data. Their names are not those of servers, so the
  * StatefulSet adopts none of them.
+ *
+ * @param owner the UID of the ensemble's resource
  */
-record DataPods(Desired desired, ObjectNames names, StatefulSet set) {
+record DataPods(Desired desired, ObjectNames names, StatefulSet set, String owner) {
     static final String SERVER = "zookeeper";
     /** The result of {@code copy.sh}, and beside it the snapshot. */
     static final String BACKUP = "/data/" + CopyScript.DIRECTORY + "/";
@@ -66,8 +72,8 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set) {
     /** After which Kubernetes ends a pod that no daemon ends. */
     private static final Duration LONGEST = Duration.ofHours(6);
 
-    static DataPods of(Desired desired, StatefulSet set) {
-        return new DataPods(desired, ObjectNames.of(desired), set);
+    static DataPods of(Desired desired, StatefulSet set, String owner) {
+        return new DataPods(desired, ObjectNames.of(desired), set, owner);
     }
 
     /**
@@ -273,6 +279,7 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set) {
                 .editMetadata()
                 .withNamespace(names.id().namespace())
                 .withGenerateName(name)
+                .withOwnerReferences(controller())
                 .addToLabels(ObjectNames.DATA_LABEL, names.id().name())
                 .addToAnnotations(StartPermitText.KEY, permit)
                 .endMetadata()
@@ -286,6 +293,20 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set) {
                                 .map(claim -> volume.apply(claim.getMetadata().getName()))
                                 .toList())
                         .build())
+                .build();
+    }
+
+    /**
+     * {@code kubectl drain} refuses a node with a pod that has no controller. The StatefulSet would disown these pods. Unlike the servers, they
+     * need not survive the resource (docs/decisions/0003-no-owner-references.md).
+     */
+    private OwnerReference controller() {
+        return new OwnerReferenceBuilder()
+                .withApiVersion(HasMetadata.getApiVersion(ZooKeeperEnsemble.class))
+                .withKind(HasMetadata.getKind(ZooKeeperEnsemble.class))
+                .withName(names.id().name())
+                .withUid(owner)
+                .withController(true)
                 .build();
     }
 

@@ -4,11 +4,13 @@ import dev.ensembled.backup.Copy;
 import dev.ensembled.backup.CopyScript.Result;
 import dev.ensembled.backup.EnsembleData;
 import dev.ensembled.backup.Snapshot;
+import dev.ensembled.kubernetes.client.ClusterCache;
 import dev.ensembled.kubernetes.client.FreshObjects;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.desired.ObjectNames;
 import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -50,6 +52,10 @@ public final class KubernetesData implements EnsembleData {
     @Override
     public Copy copy(Desired desired, Membership committed) throws IOException, InterruptedException {
         DataPods pods = pods(desired);
+        // A restore removes the pod of a backup. The next attempt must not remove the pods of that restore in turn.
+        if (pods.set().getSpec().getReplicas() == 0) {
+            throw new IOException("the servers have been stopped");
+        }
         // One may be left if the API server did not answer, or its node does not. It is not waited for: it has volumes
         // of its own.
         for (Pod left : pods(desired.id())) {
@@ -167,6 +173,8 @@ public final class KubernetesData implements EnsembleData {
                 process.write(content, snapshot.bytes());
             }
             process.await();
+        } catch (IOException e) {
+            throw pod.explain(e);
         }
     }
 
@@ -197,7 +205,19 @@ public final class KubernetesData implements EnsembleData {
                                 + " chart (docs/backups.md#on-kubernetes). For one recovery, see docs/stalled.md#recover-from-a-surviving-member");
             }
         }
-        return DataPods.of(desired, set(names));
+        return DataPods.of(desired, set(names), uid(names.id()));
+    }
+
+    private String uid(EnsembleId id) throws IOException {
+        HasMetadata resource = DataPod.calling(
+                "read the resource of " + id, () -> client.genericKubernetesResources(ClusterCache.RESOURCE)
+                        .inNamespace(id.namespace())
+                        .withName(id.name())
+                        .get());
+        if (resource == null || resource.getMetadata().getDeletionTimestamp() != null) {
+            throw new IOException("the resource of " + id + " was deleted");
+        }
+        return resource.getMetadata().getUid();
     }
 
     private StatefulSet set(ObjectNames names) throws IOException {

@@ -6,6 +6,7 @@ import java.io.InputStream;
 
 /** The content of a file in a pod. A connection that ends looks like the end of the file, so its size must be known. */
 final class PodFile extends InputStream {
+    private final DataPod pod;
     private final PodProcess process;
     private long left;
 
@@ -13,6 +14,7 @@ final class PodFile extends InputStream {
         // The end of the output can be lost when a process exits before all of it is forwarded (kubernetes#60140).
         // This one waits for its input, which ends when the stream is closed.
         this.process = pod.run("/bin/bash", "-c", "cat -- \"$0\" && read -r", path);
+        this.pod = pod;
         this.left = bytes;
     }
 
@@ -21,12 +23,16 @@ final class PodFile extends InputStream {
         if (left == 0 || length == 0) {
             return left == 0 ? -1 : 0;
         }
-        int read = process.read(block, offset, (int) Math.min(length, left));
-        if (read < 0) {
-            throw new EOFException("the connection to the pod ended " + left + " bytes before the end of the file");
+        try {
+            int read = process.read(block, offset, (int) Math.min(length, left));
+            if (read < 0) {
+                throw new EOFException("the connection to the pod ended " + left + " bytes before the end of the file");
+            }
+            left -= read;
+            return read;
+        } catch (IOException e) {
+            throw pod.explain(e);
         }
-        left -= read;
-        return read;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.ensembled.kubernetes.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.ensembled.kubernetes.client.Selectors;
@@ -11,6 +12,7 @@ import dev.ensembled.reconciler.desired.StartPermitText;
 import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
+import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -59,7 +61,7 @@ class DataPodsTest {
                 1);
         Manifests manifests = Manifests.of(desired);
         StatefulSet set = object(manifests, StatefulSet.class);
-        DataPods pods = DataPods.of(desired, set);
+        DataPods pods = DataPods.of(desired, set, "uid-of-kafka");
 
         // The copy is made by no pod of the ensemble, and the servers accept it
         Membership committed = desired.membership();
@@ -100,8 +102,14 @@ class DataPodsTest {
                         .filter(Objects::nonNull))
                 .singleElement()
                 .satisfies(source -> assertThat(source.getClaimName()).isEqualTo(claim));
+        assertThat(List.of(copying, filling, pods.reading(last)))
+                .as("kubectl drain refuses pods without a controller")
+                .allSatisfy(pod -> assertThat(pod.getMetadata().getOwnerReferences())
+                        .extracting(OwnerReference::getKind, OwnerReference::getUid, OwnerReference::getController)
+                        .containsExactly(tuple("ZooKeeperEnsemble", "uid-of-kafka", true)));
         assertThat(pods.claims(last)).singleElement().satisfies(made -> {
             assertThat(made.getMetadata().getName()).isEqualTo(claim);
+            assertThat(made.getMetadata().getOwnerReferences()).isEmpty();
             assertThat(Selectors.select(
                             set.getSpec().getSelector(), made.getMetadata().getLabels()))
                     .isTrue();

@@ -1,0 +1,39 @@
+package dev.ensembled.backup;
+
+import java.io.IOException;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** The pod of a backup or restore was evicted or deleted, as by a drain. Nothing is wrong with the data, so the work starts again at once. */
+public final class EvictedException extends IOException {
+    /** A drain of several nodes can hit more than one attempt. Something that removes every pod must show up as a failure. */
+    private static final int ATTEMPTS = 3;
+
+    public EvictedException(String message) {
+        super(message);
+    }
+
+    /** Work that may be repeated. */
+    interface Work<T> {
+        T run() throws IOException, InterruptedException;
+    }
+
+    /** Runs the work, and repeats it after an eviction. */
+    static <T> T retrying(Work<T> work) throws IOException, InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return work.run();
+            } catch (IOException e) {
+                if (attempt == ATTEMPTS || !isCauseOf(e)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** A destination wraps the exceptions of the stream that it reads. */
+    private static boolean isCauseOf(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(EvictedException.class::isInstance);
+    }
+}

@@ -1,0 +1,129 @@
+package dev.ensembled.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.ensembled.cli.CommandRun;
+import dev.ensembled.e2e.harness.Backups;
+import dev.ensembled.e2e.harness.Ensemble;
+import dev.ensembled.e2e.harness.Stage;
+import dev.ensembled.e2e.harness.TestCluster;
+import dev.ensembled.reconciler.desired.ObjectNames;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** The manual's drain succeeds on the node of a backup or a restore, and their work is completed. */
+@Tag("long")
+@Isolated("drains nodes")
+class DrainedBackupIT {
+    private static final Duration PATIENCE = Duration.ofMinutes(4);
+
+    @RegisterExtension
+    static final Stage STAGE = new Stage("drained", "e2e/backups");
+
+    @Test
+    void backupAndRollbackSurviveDrains() throws Exception {
+        Ensemble ensemble = STAGE.create(STAGE.file("solr", 3)
+                .with("storage: {size: 1Gi, storageClassName: network}")
+                .with("config: {digest.enabled: false}")
+                .with("podTemplate: {metadata: {labels: {scenario: drained}}}")
+                .with("backup: {}"));
+        Backups backups = new Backups(STAGE, ensemble);
+
+        Pod evicted = awaitPod("solr-backup-", DrainedBackupIT::runs);
+
+        drain(evicted);
+
+        String backup = backups.awaitAfter("");
+        assertThat(Instant.parse(backup))
+                .as("the backup continued, and did not fail first")
+                .isBeforeOrEqualTo(Instant.parse(evicted.getMetadata().getCreationTimestamp()));
+        STAGE.awaitSettled(ensemble, ensemble.status("source", "commit"));
+
+        // When a rollback loses the pod of its own backup, and then one that has mounted a volume
+        CompletableFuture<CommandRun> rollback = CompletableFuture.supplyAsync(() -> rollBack(backup));
+        delete(awaitPod("solr-backup-", DrainedBackupIT::runs));
+        delete(awaitPod("solr-2-fill-", pod -> true));
+        // And when a node is drained while the volumes are filled
+        await("the fill").atMost(PATIENCE).until(() -> ensemble.status("rollout", "reason")
+                .contains("is being put on the volumes"));
+        drain(awaitPod("solr-2-fill-", DrainedBackupIT::runs));
+
+        CommandRun run = rollback.get();
+        assertThat(run.code()).as(run.out() + run.err()).isZero();
+        STAGE.awaitSettled(ensemble, ensemble.status("source", "commit"));
+    }
+
+    private static boolean runs(Pod pod) {
+        return "Running".equals(pod.getStatus().getPhase());
+    }
+
+    private static Pod awaitPod(String prefix, Predicate<Pod> wanted) {
+        return await("a pod " + prefix)
+                .atMost(PATIENCE)
+                .until(
+                        () -> STAGE
+                                .client()
+                                .pods()
+                                .inNamespace(STAGE.namespace())
+                                .withLabel(ObjectNames.DATA_LABEL)
+                                .list()
+                                .getItems()
+                                .stream()
+                                .filter(pod -> pod.getMetadata().getName().startsWith(prefix))
+                                .filter(pod -> pod.getMetadata().getDeletionTimestamp() == null)
+                                .filter(wanted)
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
+    }
+
+    private static void delete(Pod pod) {
+        STAGE.client().resource(pod).delete();
+    }
+
+    /** The selector spares the daemon, whose restart would repeat the work too, and the pods of other scenarios. */
+    private static void drain(Pod pod) throws IOException {
+        String node = pod.getSpec().getNodeName();
+        String command = Files.readAllLines(TestCluster.root().resolve("docs/nodes.md")).stream()
+                .map(String::strip)
+                .filter(line -> line.startsWith("kubectl drain NODE"))
+                .findFirst()
+                .orElseThrow();
+        List<String> words = List.of(command.replace("NODE", node).split(" +", -1));
+        try {
+            String output = TestCluster.kubectl(words.stream().skip(1).toArray(String[]::new))
+                    .and("--pod-selector", "scenario=drained")
+                    .within(PATIENCE)
+                    .run();
+            assertThat(output)
+                    .contains("evicting pod " + STAGE.namespace() + "/"
+                            + pod.getMetadata().getName());
+        } finally {
+            TestCluster.kubectl("uncordon", node).run();
+        }
+    }
+
+    private static CommandRun rollBack(String backup) {
+        return CommandRun.of(
+                "restore",
+                "solr",
+                "--namespace=" + STAGE.namespace(),
+                "--kubeconfig=" + TestCluster.kubeconfigWithToken(),
+                "--backup=" + backup,
+                "--roll-back=" + STAGE.namespace() + "/solr",
+                "--yes",
+                "--timeout=8m");
+    }
+}
