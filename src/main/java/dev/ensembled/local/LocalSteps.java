@@ -6,6 +6,8 @@ import dev.ensembled.local.file.JsonFile;
 import dev.ensembled.local.process.Directories;
 import dev.ensembled.local.process.Ports;
 import dev.ensembled.local.process.ServerConfiguration;
+import dev.ensembled.local.process.ServerDirectory;
+import dev.ensembled.local.process.ServerDisk;
 import dev.ensembled.local.process.Supervisor;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.desired.Desired;
@@ -14,13 +16,16 @@ import dev.ensembled.reconciler.desired.SuperPassword;
 import dev.ensembled.reconciler.observed.Budget;
 import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Instance.StartPermit;
+import dev.ensembled.reconciler.observed.Member.HostPort;
 import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.rollout.Gate;
 import dev.ensembled.reconciler.rollout.Step;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
+import dev.ensembled.reconciler.spec.model.Requests;
 import dev.ensembled.zookeeper.Chroots;
 import dev.ensembled.zookeeper.Reconfigurer;
+import dev.ensembled.zookeeper.SnapshotRequest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -72,7 +77,7 @@ final class LocalSteps {
 
             @Override
             public Outcome visit(Step.PermitStart step) throws IOException {
-                return step.permit() == StartPermit.RESTORE ? unsupported(step) : permit(id, step);
+                return step.permit() == StartPermit.RESTORE ? permitRestored(desired, step) : permit(id, step);
             }
 
             @Override
@@ -116,8 +121,8 @@ final class LocalSteps {
             }
 
             @Override
-            public Outcome visit(Step.Snapshot step) {
-                return unsupported(step);
+            public Outcome visit(Step.Snapshot step) throws IOException {
+                return snapshot(desired, step);
             }
 
             @Override
@@ -137,6 +142,10 @@ final class LocalSteps {
         });
     }
 
+    /**
+     * The rollout never decides on these steps here: {@link LocalObserver} reports no StatefulSet, no nodes and no revision to fall
+     * back to, and its volumes always match the spec.
+     */
     private static Outcome unsupported(Step step) {
         return new Outcome.Blocked(Gate.PLATFORM, "the local platform does not support this step: " + step.describe());
     }
@@ -187,10 +196,31 @@ final class LocalSteps {
         return IntStream.rangeClosed(1, replicas).boxed().toList();
     }
 
+    private Outcome snapshot(Desired desired, Step.Snapshot step) throws IOException {
+        HostPort adminServer = new HostPort(
+                step.server().host(),
+                ports.of(desired.id()).get(step.member()).admin(),
+                wanted.certificates().accessToAdminServers(desired));
+        return new SnapshotRequest().take(adminServer, superUser(desired.id()).passwords());
+    }
+
+    /** A server takes over only the data of the server with its own id, in the ensemble that the user has named. */
+    private Outcome permitRestored(Desired desired, Step.PermitStart step) throws IOException {
+        EnsembleId id = desired.id();
+        String source = desired.requests().restoredFrom().orElseThrow();
+        ServerDirectory files = directories.files(id, step.member());
+        return new ServerDisk(files, id, step.member()).hasDataOf(source)
+                ? permit(id, step)
+                : new Outcome.Blocked(
+                        Gate.DATA_LOST,
+                        files.dir() + " does not have the data of server " + step.member() + " of " + source
+                                + ": correct the request " + Requests.RESTORED_FROM
+                                + ", or copy that server's directories data and datalog there");
+    }
+
     private Outcome permit(EnsembleId id, Step.PermitStart step) throws IOException {
-        Membership begins = step.permit() == StartPermit.BOOTSTRAP
-                ? step.membership()
-                : step.membership().with(step.member(), false);
+        Membership begins =
+                step.permit() == StartPermit.JOIN ? step.membership().with(step.member(), false) : step.membership();
         List<String> lines = MembershipText.lines(begins, ports.endpoints(id, begins));
         boolean permitted = supervisor.permit(id, step.member(), step.instance().uid(), step.permit(), lines);
         if (!permitted) {

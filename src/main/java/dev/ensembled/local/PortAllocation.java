@@ -130,13 +130,25 @@ final class PortAllocation {
             SortedMap<Integer, Ports> ports = inMemberships(directories, ensemble);
             if (!ports.isEmpty()) {
                 byEnsemble.put(ensemble.toString(), ports);
-            } else if (!directories.withData(ensemble).isEmpty()) {
+            } else if (hasOwnData(directories, ensemble)) {
                 lost.add(ensemble);
             }
         }
         if (!byEnsemble.isEmpty()) {
             file.write(new Content(byEnsemble));
         }
+    }
+
+    /** Data that was copied from another ensemble never had ports in this one. */
+    private static boolean hasOwnData(Directories directories, EnsembleId ensemble) throws IOException {
+        for (int id : directories.withData(ensemble)) {
+            if (new ServerDisk(directories.files(ensemble, id), ensemble, id)
+                    .belongsToAnother()
+                    .isEmpty()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The ports of an ensemble's servers, as far as the memberships that they keep beside their data contain them. */

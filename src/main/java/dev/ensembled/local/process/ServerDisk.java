@@ -136,6 +136,21 @@ public record ServerDisk(ServerDirectory files, EnsembleId ensemble, int id) {
         seed(lines);
     }
 
+    /** Whether the database is that of the server with this id in another ensemble, which is named as {@code NAMESPACE/NAME}. */
+    public boolean hasDataOf(String other) throws IOException {
+        return hasData()
+                && read(files.identity()).equals(Optional.of(other))
+                && read(files.myid()).equals(Optional.of(Integer.toString(id)));
+    }
+
+    /** Prepares the disk for a start with the database of another ensemble, and this membership. */
+    void prepareRestored(List<String> lines) throws IOException {
+        files.makeDirectories();
+        seed(lines);
+        // Last: once the data belongs to this ensemble, the server starts with whatever membership it finds.
+        writeIdentity();
+    }
+
     /**
      * Puts a snapshot in the place of the database, which is put aside, so that the server starts with it by itself. May be interrupted and
      * repeated at any point.
@@ -192,7 +207,8 @@ public record ServerDisk(ServerDirectory files, EnsembleId ensemble, int id) {
         write(seed(), String.join("\n", lines));
     }
 
-    private Optional<String> belongsToAnother() throws IOException {
+    /** Returns whose data this is; empty if it is that of this server, or has no owner. */
+    public Optional<String> belongsToAnother() throws IOException {
         Optional<String> owner = read(files.myid());
         if (owner.isPresent() && !owner.get().equals(Integer.toString(id))) {
             return Optional.of("the data in " + files.data() + " belongs to server '" + owner.get() + "' (its myid)");

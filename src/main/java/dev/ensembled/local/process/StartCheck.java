@@ -66,7 +66,11 @@ record StartCheck(ServerDisk disk, JsonFile file) {
         Optional<IssuedPermit> fresh = permitted
                 .filter(given -> !given.used())
                 .filter(given -> unreadable || found.disk() != Disk.FINE)
-                .filter(given -> given.how() == StartPermit.JOIN || mayBootstrap);
+                .filter(given -> switch (given.how()) {
+                    case BOOTSTRAP -> mayBootstrap;
+                    case JOIN -> true;
+                    case RESTORE -> found.disk() == Disk.FOREIGN;
+                });
         if (fresh.isPresent()) {
             return use(fresh.get());
         }
@@ -87,10 +91,10 @@ record StartCheck(ServerDisk disk, JsonFile file) {
     }
 
     private Result use(IssuedPermit given) throws IOException {
-        if (given.how() == StartPermit.BOOTSTRAP) {
-            disk.prepareBootstrap(given.membership());
-        } else {
-            disk.prepareJoin(given.membership());
+        switch (given.how()) {
+            case BOOTSTRAP -> disk.prepareBootstrap(given.membership());
+            case JOIN -> disk.prepareJoin(given.membership());
+            case RESTORE -> disk.prepareRestored(given.membership());
         }
         markPermitted(given.how(), given.membership());
         return OPEN;
