@@ -1,5 +1,7 @@
 package dev.ensembled.kubernetes.client;
 
+import dev.ensembled.common.LogEntry;
+import dev.ensembled.common.LogKey;
 import dev.ensembled.reconciler.desired.ObjectNames;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.ZooKeeperEnsemble;
@@ -8,6 +10,7 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LabelSelector;
+import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
@@ -15,22 +18,28 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.FilterWatchListDeletable;
 import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jboss.logging.Logger;
 
 /**
  * The informer caches of the watched namespaces, and the listeners to their changes. Survives outages of the API server:
@@ -45,8 +54,12 @@ public final class ClusterCache implements AutoCloseable {
             .withNamespaced(true)
             .build();
 
+    private static final Logger LOG = Logger.getLogger(ClusterCache.class);
+
     /** Objects in one answer: that of a fleet would be too large for the {@link AnswerDeadline}. */
     private static final long PAGE = 500;
+
+    private static final int ACCESS_CHECK_SECONDS = 5;
 
     private final InMemoryState inMemory = new InMemoryState();
 
@@ -58,6 +71,16 @@ public final class ClusterCache implements AutoCloseable {
                 return thread;
             });
 
+    private final ScheduledExecutorService accessChecks = Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task, "cache-access");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    /** The namespaces that were listed once and are refused now, with the API server's answer. */
+    private final Map<String, String> revoked = new ConcurrentHashMap<>();
+
+    private final KubernetesClient client;
     private final Set<String> namespaces;
     private final KubernetesSerialization serialization;
     private final List<Consumer<EnsembleId>> listeners = new CopyOnWriteArrayList<>();
@@ -76,6 +99,7 @@ public final class ClusterCache implements AutoCloseable {
      * @param namespaces the namespaces to watch; empty for all
      */
     public ClusterCache(KubernetesClient client, Set<String> namespaces) {
+        this.client = client;
         this.namespaces = Set.copyOf(namespaces);
         this.serialization = client.getKubernetesSerialization();
         configMaps = ours(namespace -> namespace == null
@@ -128,6 +152,38 @@ public final class ClusterCache implements AutoCloseable {
     /** Starts to list and watch, in the background. */
     public void start() {
         all().forEach(ResourceInformers::start);
+        var unused = accessChecks.scheduleWithFixedDelay(
+                () -> namespaces.forEach(this::checkAccess), 0, ACCESS_CHECK_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /**
+     * Finds out whether the daemon has lost access to a namespace that it once listed. The client retries a refused watch silently, so a
+     * deleted namespace would look like an unreachable API server. One kind stands for all, since one Role grants them all.
+     */
+    private void checkAccess(String namespace) {
+        try {
+            if (synced(namespace) && !services.watching(namespace)) {
+                client.services()
+                        .inNamespace(namespace)
+                        .list(new ListOptionsBuilder().withLimit(1L).build());
+            }
+        } catch (KubernetesClientException e) {
+            ApiFailure failure = new ApiFailure(e);
+            if (failure.refused()) {
+                if (revoked.put(namespace, failure.message()) == null) {
+                    LogEntry.of("cannot list objects of the cluster, retrying")
+                            .with(LogKey.REASON, failure.message())
+                            .warn(LOG);
+                }
+                return;
+            }
+        }
+        revoked.remove(namespace);
+    }
+
+    /** Returns the watched namespaces; empty if all are watched. */
+    public Set<String> namespaces() {
+        return namespaces;
     }
 
     /** Whether everything has been listed once that may be listed: before that, nothing follows from what is absent. */
@@ -150,7 +206,7 @@ public final class ClusterCache implements AutoCloseable {
 
     /** Returns the namespaces that the daemon may not read, with the API server's answer. */
     public SortedMap<String, String> refused() {
-        SortedMap<String, String> refused = new TreeMap<>();
+        SortedMap<String, String> refused = new TreeMap<>(revoked);
         namespaces.forEach(namespace -> all().stream()
                 .flatMap(watched -> watched.refusal(namespace).stream())
                 .findFirst()
@@ -158,11 +214,18 @@ public final class ClusterCache implements AutoCloseable {
         return refused;
     }
 
-    /** Whether the API server can be reached at this moment: all watches of a namespace are established. */
+    /** Whether the API server can be reached at this moment: all watches of a namespace are established, or it refuses every namespace. */
     public boolean healthy() {
+        if (namespaces.isEmpty()) {
+            return synced() && watching("");
+        }
         return synced()
-                && (namespaces.isEmpty() ? Set.of("") : namespaces).stream().anyMatch(namespace -> all().stream()
-                        .allMatch(watched -> watched.watching(namespace)));
+                && (namespaces.stream().anyMatch(this::watching)
+                        || refused().keySet().equals(namespaces));
+    }
+
+    private boolean watching(String namespace) {
+        return all().stream().allMatch(watched -> watched.watching(namespace));
     }
 
     /** Returns the objects of an ensemble, which may be older than our own last write. */
@@ -198,6 +261,7 @@ public final class ClusterCache implements AutoCloseable {
 
     @Override
     public void close() {
+        accessChecks.shutdownNow();
         all().forEach(ResourceInformers::close);
     }
 

@@ -99,10 +99,9 @@ public final class ResourceInformers<T extends HasMetadata> implements AutoClose
 
     /** Whether everything has been listed that may be listed. */
     public boolean synced() {
-        return informers.values().stream().anyMatch(SharedIndexInformer::hasSynced)
-                && informers.keySet().stream()
-                        .allMatch(namespace ->
-                                synced(namespace) || refusal(namespace).isPresent());
+        return informers.keySet().stream()
+                .allMatch(namespace -> synced(namespace)
+                        || (!namespace.equals(ALL) && refusal(namespace).isPresent()));
     }
 
     public boolean synced(String namespace) {

@@ -89,11 +89,23 @@ final class Resources {
             return cached.get();
         }
         Long wrote = written.get(id);
-        Optional<GenericKubernetesResource> fresh = fresh(id);
+        Optional<GenericKubernetesResource> fresh = freshUnlessGone(id);
         if (fresh.isEmpty() && cached(id).isEmpty()) {
             written.remove(id, wrote);
         }
         return fresh;
+    }
+
+    /** The API server refuses the read if the resource was deleted with its namespace, and so with the daemon's Role. */
+    private Optional<GenericKubernetesResource> freshUnlessGone(EnsembleId id) {
+        try {
+            return fresh(id);
+        } catch (KubernetesClientException e) {
+            if (new ApiFailure(e).refused() && cached(id).isEmpty()) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 
     private Optional<GenericKubernetesResource> cached(EnsembleId id) {

@@ -3,15 +3,13 @@ package dev.ensembled.kubernetes.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.ServerWebSocket;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
@@ -25,19 +23,26 @@ class ClusterCacheTest {
     private static final String EMPTY = "{\"metadata\":{\"resourceVersion\":\"1\"},\"items\":[]}";
     private static final String FORBIDDEN =
             "{\"kind\":\"Status\",\"apiVersion\":\"v1\",\"code\":403,\"message\":\"pods is forbidden\"}";
+    private static final String BOOKMARK =
+            "{\"type\":\"BOOKMARK\",\"object\":{\"apiVersion\":\"v1\",\"kind\":\"Pod\",\"metadata\":{\"resourceVersion\":\"2\"}}}";
 
     private final Set<String> forbidden = ConcurrentHashMap.newKeySet();
     private final Set<String> lists = ConcurrentHashMap.newKeySet();
+    private final Set<ServerWebSocket> watches = ConcurrentHashMap.newKeySet();
     private HttpServer api;
     private KubernetesClient client;
 
     @BeforeEach
-    void start() throws IOException {
-        api = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        api.createContext("/", this::answer);
-        api.start();
+    void start() {
+        api = WatchPings.VERTX
+                .createHttpServer()
+                .requestHandler(this::answer)
+                .listen(0, "127.0.0.1")
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join();
         client = KubernetesClients.of(new ConfigBuilder(Config.empty())
-                .withMasterUrl("http://127.0.0.1:" + api.getAddress().getPort())
+                .withMasterUrl("http://127.0.0.1:" + api.actualPort())
                 .withWatchReconnectInterval(20)
                 .build());
     }
@@ -45,23 +50,18 @@ class ClusterCacheTest {
     @AfterEach
     void stop() {
         client.close();
-        api.stop(0);
+        api.close();
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
-        String path = exchange.getRequestURI().getPath();
-        boolean refused = forbidden.stream().anyMatch(namespace -> path.contains("/" + namespace + "/"));
-        byte[] body = (refused ? FORBIDDEN : EMPTY).getBytes(StandardCharsets.UTF_8);
-        if (!refused && exchange.getRequestURI().getQuery().contains("watch=true")) {
-            // A watch in which nothing happens
-            exchange.sendResponseHeaders(200, 0);
-            exchange.getResponseBody().flush();
-            return;
+    private void answer(HttpServerRequest request) {
+        if (forbidden.stream().anyMatch(part -> (request.path() + "/").contains("/" + part + "/"))) {
+            request.response().setStatusCode(403).end(FORBIDDEN);
+        } else if (request.query().contains("watch=true")) {
+            request.toWebSocket().onSuccess(watches::add);
+        } else {
+            lists.add(request.query());
+            request.response().end(EMPTY);
         }
-        lists.add(String.valueOf(exchange.getRequestURI().getQuery()));
-        exchange.sendResponseHeaders(refused ? 403 : 200, body.length);
-        exchange.getResponseBody().write(body);
-        exchange.close();
     }
 
     @Test
@@ -92,15 +92,50 @@ class ClusterCacheTest {
         assertThat(lists).isNotEmpty().allMatch(query -> query.contains("limit=500"));
     }
 
+    /** The daemon may have to release a finalizer there, and a deleted namespace is no fault of the daemon. */
     @Test
-    void cacheThatMayReadNothingIsNotComplete() {
+    void cacheWhoseNamespacesAreAllRefusedIsHealthy() {
         forbidden.addAll(Set.of("streaming", "search"));
         try (ClusterCache cache = new ClusterCache(client, Set.of("streaming", "search"))) {
             cache.start();
-            await().until(() -> cache.refused().size() == 2);
+            await().until(cache::healthy);
+
+            assertThat(cache.refused()).containsOnlyKeys("streaming", "search");
+        }
+    }
+
+    @Test
+    void clusterWideCacheThatMayNotListIsNotComplete() {
+        forbidden.add("pods");
+        try (ClusterCache cache = new ClusterCache(client, Set.of())) {
+            cache.start();
+            await().until(() -> cache.problem().isPresent() && cache.resources().synced());
 
             assertThat(cache.synced()).isFalse();
             assertThat(cache.problem()).contains("pods is forbidden");
         }
+    }
+
+    @Test
+    void namespaceThatIsRefusedAfterItWasListedIsReportedUntilItIsBack() {
+        try (ClusterCache cache = new ClusterCache(client, Set.of("preview"))) {
+            cache.start();
+            await().until(watches::size, kinds -> kinds == 8);
+            await().until(cache::healthy);
+
+            // The API server checks permissions only when a watch begins.
+            forbidden.add("preview");
+            watches.forEach(ClusterCacheTest::expire);
+            await().atMost(Duration.ofSeconds(30)).until(() -> cache.refused().containsKey("preview"));
+            assertThat(cache.healthy()).isTrue();
+
+            forbidden.clear();
+            await().atMost(Duration.ofSeconds(30)).until(() -> cache.refused().isEmpty() && cache.healthy());
+        }
+    }
+
+    /** The client takes a watch that ends early without any event for an outdated one, and would list again. */
+    private static void expire(ServerWebSocket watch) {
+        watch.writeTextMessage(BOOKMARK).onComplete(written -> watch.close());
     }
 }
