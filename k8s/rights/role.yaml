@@ -61,3 +61,7 @@ rules:
   - apiGroups: [""]
     resources: [events]
     verbs: [get, list, create, patch]
+  # Whether this namespace is being deleted; a Role grants no access to other namespaces.
+  - apiGroups: [""]
+    resources: [namespaces]
+    verbs: [get]

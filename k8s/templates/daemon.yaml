@@ -1,6 +1,6 @@
 {{- /* The objects that need little or no change; components add theirs. */}}
 {{- $components := include "ensembled.components" . | fromYaml }}
-{{- $files := list "base/service-account.yaml" "base/source-history.yaml" "base/service.yaml" }}
+{{- $files := list "base/service-account.yaml" "base/source-history.yaml" "base/service.yaml" "rights/finalizer-role/cluster-role.yaml" }}
 {{- range $name, $component := $components }}
 {{- range $component.resources }}{{ $files = append $files (printf "components/%s/%s" $name .) }}{{ end }}
 {{- end }}

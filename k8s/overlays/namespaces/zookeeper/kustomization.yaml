@@ -5,9 +5,10 @@ namespace: zookeeper
 resources:
   - namespace.yaml
   - ../../../rights
+  - ../../../rights/finalizer-binding
 patches:
   # The namespace of the daemon.
-  - target: {kind: RoleBinding, name: ensembled}
+  - target: {kind: RoleBinding, name: "ensembled(-finalizer)?"}
     patch: |-
       - {op: add, path: /subjects/0/namespace, value: ensembled-system}
   # Every Secret, so that an ensemble of any name works at once: the namespace is for ensembles only. In one with other workloads,

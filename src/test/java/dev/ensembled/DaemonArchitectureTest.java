@@ -198,6 +198,7 @@ class DaemonArchitectureTest {
     private static final Map<String, String> OWN_LIFETIME = Map.of(
             "Jobs", "a restore removes itself when its thread ends",
             "Lifecycle", "tears down what is gone already",
+            "Finalizers", "tracks resources that are being deleted, until Lifecycle sees them gone",
             "Resources", "a write, also a deletion, counts until the cache has it",
             "LocalData", "a copy removes itself when it ends",
             "PortAllocation", "mirrors the state directory, where the data of a removed ensemble stays",

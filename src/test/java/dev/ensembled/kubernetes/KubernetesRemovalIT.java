@@ -15,14 +15,25 @@ import org.junit.jupiter.api.Test;
 class KubernetesRemovalIT extends StoreFixture {
     @Test
     void finalizerIsSetExactlyWhileThePolicyIsDelete() {
-        store.accept(resource(SPEC), SYNCED);
+        apply(SPEC);
         assertThat(live().getMetadata().getFinalizers()).isEmpty();
 
-        store.accept(resource(SPEC + "  deletionPolicy: Delete\n"), SYNCED);
+        apply(SPEC + "  deletionPolicy: Delete\n");
         TestNamespace.await(
                 "the finalizer", () -> live().getMetadata().getFinalizers().equals(List.of(Teardown.FINALIZER)));
 
-        store.accept(resource(SPEC), SYNCED);
+        apply(SPEC);
+        TestNamespace.await("none", () -> live().getMetadata().getFinalizers().isEmpty());
+    }
+
+    @Test
+    void ensembleFromGitHasTheFinalizerOnlyWhileItIsOrphaned() {
+        store.accept(resource(SPEC + "  deletionPolicy: Delete\n"), SYNCED);
+
+        store.mark(id, SYNCED.with("Orphaned", "its file is gone"));
+        assertThat(live().getMetadata().getFinalizers()).containsExactly(Teardown.FINALIZER);
+
+        store.accept(resource(SPEC + "  deletionPolicy: Delete\n"), SYNCED);
         TestNamespace.await("none", () -> live().getMetadata().getFinalizers().isEmpty());
     }
 
@@ -106,8 +117,6 @@ class KubernetesRemovalIT extends StoreFixture {
     void ensembleDeletedByHandKeepsRunningWhileGitDefinesIt() {
         store.accept(resource(SPEC + "  deletionPolicy: Delete\n"), SYNCED);
         objects();
-        TestNamespace.await(
-                "the finalizer", () -> !live().getMetadata().getFinalizers().isEmpty());
 
         at().delete();
 

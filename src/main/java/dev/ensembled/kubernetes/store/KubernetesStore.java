@@ -47,6 +47,7 @@ public final class KubernetesStore implements EnsembleStore {
     private final InMemoryState inMemory;
     private final KubernetesClient client;
     private final Resources resources;
+    private final Finalizers finalizers;
     private final ResourceReader reader;
     private final LatestReadings readings;
     private final EventPublisher events;
@@ -60,6 +61,7 @@ public final class KubernetesStore implements EnsembleStore {
         this.inMemory = cache.inMemory();
         this.client = client;
         this.resources = new Resources(client, cache.resources());
+        this.finalizers = new Finalizers(client, resources, cache.namespaces());
         this.reader = new ResourceReader(client.getKubernetesSerialization(), policy, mirror);
         this.readings = new LatestReadings(reader, inMemory);
         this.events = new EventPublisher(client, resources, new RecentEvents(inMemory), clock);
@@ -70,6 +72,10 @@ public final class KubernetesStore implements EnsembleStore {
     /** Returns what this store has read, so that {@link Lifecycle} need not read the specs a second time. */
     LatestReadings readings() {
         return readings;
+    }
+
+    Finalizers finalizers() {
+        return finalizers;
     }
 
     /**
@@ -159,7 +165,7 @@ public final class KubernetesStore implements EnsembleStore {
 
     private ResourceChanges changes(ResourceChanges.Basis basis) {
         return new ResourceChanges(
-                resources, reader, readings, new ResourceForm(client.getKubernetesSerialization()), basis);
+                resources, finalizers, reader, readings, new ResourceForm(client.getKubernetesSerialization()), basis);
     }
 
     @Override

@@ -38,7 +38,7 @@ import org.jboss.logging.Logger;
  * <ol>
  *   <li>it is being deleted: tear its ensemble down if that is wanted, then remove the finalizer;
  *   <li>it breaks our rules: report that in its status, and do nothing else;
- *   <li>otherwise: keep a finalizer exactly while its spec says {@code deletionPolicy: Delete}.
+ *   <li>otherwise: keep a finalizer exactly while deleting the resource would {@linkplain Teardown#wanted tear its ensemble down}.
  * </ol>
  */
 public final class Lifecycle implements AutoCloseable {
@@ -46,12 +46,14 @@ public final class Lifecycle implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int AGAIN_SECONDS = 2;
     private static final int BLOCKED_AGAIN_SECONDS = 10;
+    private static final int BINDINGS_AGAIN_SECONDS = 30;
 
     private final Resources resources;
     private final KubernetesStore store;
     private final LatestReadings readings;
     private final ResourceReports reports;
     private final Teardown teardown;
+    private final Finalizers finalizers;
     private final boolean git;
     private volatile boolean started;
     private final Set<EnsembleId> waiting = ConcurrentHashMap.newKeySet();
@@ -73,6 +75,7 @@ public final class Lifecycle implements AutoCloseable {
         this.readings = store.readings();
         this.reports = new ResourceReports(resources, readings, clock);
         this.teardown = new Teardown(client);
+        this.finalizers = store.finalizers();
         this.git = git;
         cache.addListener(id -> {
             if (started) {
@@ -85,6 +88,8 @@ public final class Lifecycle implements AutoCloseable {
     public void start() {
         started = true;
         resources.ids().forEach(id -> later(id, 0));
+        var unused =
+                worker.scheduleWithFixedDelay(finalizers::updateBindings, 0, BINDINGS_AGAIN_SECONDS, TimeUnit.SECONDS);
     }
 
     @Override
@@ -136,6 +141,7 @@ public final class Lifecycle implements AutoCloseable {
         waiting.remove(id);
         try {
             Optional<GenericKubernetesResource> resource = resources.get(id);
+            finalizers.observe(id, resource.filter(Finalizers::isOn).isPresent());
             if (resource.isPresent() && !process(id, resource.get())) {
                 later(id, AGAIN_SECONDS);
             }
@@ -168,7 +174,7 @@ public final class Lifecycle implements AutoCloseable {
 
     /** Handles one resource once; returns false if it must be handled again. */
     private boolean process(EnsembleId id, GenericKubernetesResource resource) {
-        boolean held = Teardown.finalizers(resource).contains(Teardown.FINALIZER);
+        boolean held = Finalizers.isOn(resource);
         if (!KubernetesStore.remains(resource)) {
             return !held || remove(id, resource);
         }
@@ -177,8 +183,10 @@ public final class Lifecycle implements AutoCloseable {
             if (invalid.disallowed().isEmpty()) {
                 reports.invalid(resource, invalid.reason());
             }
-        } else if (saysDelete(resource) != held) {
-            setFinalizers(resource, held ? Teardown.withoutFinalizer(resource) : Teardown.withFinalizer(resource));
+        } else if (held && !Teardown.wanted(resource, git)) {
+            finalizers.remove(resource);
+        } else if (!held && Teardown.wanted(resource, git)) {
+            finalizers.add(resource, Map.of());
         }
         return true;
     }
@@ -187,12 +195,14 @@ public final class Lifecycle implements AutoCloseable {
     private boolean remove(EnsembleId id, GenericKubernetesResource resource) {
         try {
             return ApiFailure.calling("remove " + id, () -> {
+                // Kubernetes deletes everything in a terminating namespace, the daemon's Role included.
                 boolean done = !Teardown.wanted(resource, git)
+                        || finalizers.isTerminating(id.namespace())
                         || names(id, resource)
                                 .allMatch(
                                         names -> teardown.proceed(names, resource, () -> isStillWanted(id, resource)));
                 if (done) {
-                    setFinalizers(resource, Teardown.withoutFinalizer(resource));
+                    finalizers.remove(resource);
                 }
                 return done;
             });
@@ -209,16 +219,12 @@ public final class Lifecycle implements AutoCloseable {
                 .fresh(id)
                 .filter(now ->
                         now.getMetadata().getUid().equals(resource.getMetadata().getUid()))
-                .filter(now -> Teardown.finalizers(now).contains(Teardown.FINALIZER))
+                .filter(Finalizers::isOn)
                 // A revert may have defined the ensemble again
                 .filter(now -> Teardown.wanted(now, git))
                 .filter(now -> now.getMetadata()
                         .getGeneration()
                         .equals(resource.getMetadata().getGeneration()))
                 .isPresent();
-    }
-
-    private void setFinalizers(GenericKubernetesResource resource, Set<String> finalizers) {
-        resources.patchMetadata(resource, Map.of("finalizers", finalizers));
     }
 }

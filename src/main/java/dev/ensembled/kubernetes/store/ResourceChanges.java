@@ -1,6 +1,7 @@
 package dev.ensembled.kubernetes.store;
 
 import dev.ensembled.kubernetes.client.ApiFailure;
+import dev.ensembled.reconciler.accept.SourceState;
 import dev.ensembled.reconciler.cycle.ChangedMeanwhileException;
 import dev.ensembled.reconciler.cycle.SourceChanges;
 import dev.ensembled.reconciler.cycle.SpecRefusedException;
@@ -22,7 +23,12 @@ import java.util.function.Consumer;
  * was decided, and writes with what was read as its precondition. Thread-safe.
  */
 record ResourceChanges(
-        Resources resources, ResourceReader reader, LatestReadings readings, ResourceForm form, Basis basis)
+        Resources resources,
+        Finalizers finalizers,
+        ResourceReader reader,
+        LatestReadings readings,
+        ResourceForm form,
+        Basis basis)
         implements SourceChanges {
 
     /** What a change was decided on, which may be different by the time at which the change is made. */
@@ -59,7 +65,15 @@ record ResourceChanges(
         Map<String, String> wanted = SourceAnnotations.of(source);
         change("mark", id, stored -> stored.filter(
                         found -> !annotations(found).entrySet().containsAll(wanted.entrySet()))
-                .ifPresent(found -> resources.patchMetadata(found, Map.of("annotations", wanted))));
+                .ifPresent(found -> {
+                    // Deleting an orphaned resource tears its ensemble down, so the finalizer must not lag behind the
+                    // status.
+                    if (SourceState.isReleased(source) && Lifecycle.saysDelete(found)) {
+                        finalizers.add(found, Map.of("annotations", wanted));
+                    } else {
+                        resources.patchMetadata(found, Map.of("annotations", wanted));
+                    }
+                }));
     }
 
     @Override
@@ -71,8 +85,7 @@ record ResourceChanges(
                 stored -> stored.ifPresent(
                         // The finalizer keeps the resource until its objects are gone, even if the daemon ends in
                         // between.
-                        found -> resources.delete(resources.patchMetadata(
-                                found, Map.of("annotations", wanted, "finalizers", Teardown.withFinalizer(found))))));
+                        found -> resources.delete(finalizers.add(found, Map.of("annotations", wanted)))));
     }
 
     private void change(String doing, EnsembleId id, Consumer<Optional<GenericKubernetesResource>> change) {

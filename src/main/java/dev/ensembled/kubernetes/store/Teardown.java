@@ -18,8 +18,6 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jboss.logging.Logger;
@@ -32,23 +30,6 @@ public record Teardown(KubernetesClient client) {
     public static final String FINALIZER = "ensembled.dev/teardown";
 
     private static final Logger LOG = Logger.getLogger(Teardown.class);
-
-    /** Returns the finalizers of a resource, including ours. */
-    static Set<String> withFinalizer(GenericKubernetesResource resource) {
-        Set<String> finalizers = new TreeSet<>(finalizers(resource));
-        finalizers.add(FINALIZER);
-        return finalizers;
-    }
-
-    static Set<String> withoutFinalizer(GenericKubernetesResource resource) {
-        Set<String> finalizers = new TreeSet<>(finalizers(resource));
-        finalizers.remove(FINALIZER);
-        return finalizers;
-    }
-
-    static List<String> finalizers(GenericKubernetesResource resource) {
-        return Objects.requireNonNullElse(resource.getMetadata().getFinalizers(), List.of());
-    }
 
     /**
      * Whether the ensemble has to be removed with its resource. If a person deletes a resource that Git still defines, that

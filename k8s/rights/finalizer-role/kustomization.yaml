@@ -1,0 +1,5 @@
+# An overlay that uses ../finalizer-binding includes this once.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources:
+  - cluster-role.yaml

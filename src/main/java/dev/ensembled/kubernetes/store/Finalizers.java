@@ -1,0 +1,174 @@
+package dev.ensembled.kubernetes.store;
+
+import dev.ensembled.common.LogEntry;
+import dev.ensembled.common.LogKey;
+import dev.ensembled.kubernetes.client.ApiFailure;
+import dev.ensembled.kubernetes.client.ClusterCache;
+import dev.ensembled.kubernetes.client.MergePatch;
+import dev.ensembled.kubernetes.client.Precondition;
+import dev.ensembled.reconciler.spec.model.EnsembleId;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.rbac.RoleBinding;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import org.jboss.logging.Logger;
+
+/**
+ * Adds and removes our finalizer, and keeps the permission to remove it. Thread-safe.
+ *
+ * <p>Deleting a namespace deletes the daemon's Role there, possibly before the resources. So while any resource in a namespace has the
+ * finalizer, the RoleBinding {@value #BINDING} has it too. That RoleBinding refers to a ClusterRole, which outlives the namespace. The
+ * daemon releases the RoleBinding last. An installation without the RoleBinding works as well, apart from this guarantee.
+ */
+final class Finalizers {
+    private static final Logger LOG = Logger.getLogger(Finalizers.class);
+    private static final String BINDING = "ensembled-finalizer";
+
+    private final KubernetesClient client;
+    private final Resources resources;
+    private final Set<String> namespaces;
+    /** The resources that had the finalizer when they were last observed. */
+    private final Set<EnsembleId> finalized = new HashSet<>();
+    /** The namespaces whose RoleBinding may have to change; at first all, since the previous daemon may have stopped halfway. */
+    private final Set<String> unchecked;
+
+    /**
+     * Creates an instance that has checked no RoleBinding yet.
+     *
+     * @param namespaces those in which the daemon has a Role; empty if its permissions are cluster-wide
+     */
+    Finalizers(KubernetesClient client, Resources resources, Set<String> namespaces) {
+        this.client = client;
+        this.resources = resources;
+        this.namespaces = namespaces;
+        this.unchecked = new TreeSet<>(namespaces);
+    }
+
+    static boolean isOn(HasMetadata object) {
+        return object.hasFinalizer(Teardown.FINALIZER);
+    }
+
+    /**
+     * Adds the finalizer and other metadata in one write. In a terminating namespace the finalizer is left out: the RoleBinding may be
+     * gone already, and the ensemble is deleted anyway.
+     */
+    synchronized GenericKubernetesResource add(GenericKubernetesResource resource, Map<String, ?> metadata) {
+        String namespace = resource.getMetadata().getNamespace();
+        if (namespaces.contains(namespace)) {
+            unchecked.add(namespace);
+            binding(namespace).ifPresent(binding -> set(binding, true));
+        }
+        Map<String, Object> patch = new TreeMap<>(metadata);
+        if (!isTerminating(namespace)) {
+            patch.put("finalizers", finalizers(resource, true));
+        }
+        return resources.patchMetadata(resource, patch);
+    }
+
+    void remove(GenericKubernetesResource resource) {
+        resources.patchMetadata(resource, Map.of("finalizers", finalizers(resource, false)));
+    }
+
+    /** Whether a namespace is being deleted; false if the daemon may not read it. */
+    boolean isTerminating(String namespace) {
+        return unlessRefused(() -> client.namespaces().withName(namespace).get())
+                .filter(HasMetadata::isMarkedForDeletion)
+                .isPresent();
+    }
+
+    /** Records whether a resource has the finalizer, whoever added or removed it, and updates the RoleBinding if necessary. */
+    synchronized void observe(EnsembleId id, boolean hasFinalizer) {
+        String namespace = id.namespace();
+        boolean before = isInUse(namespace);
+        boolean changed = hasFinalizer ? finalized.add(id) : finalized.remove(id);
+        if (changed && before != isInUse(namespace) && namespaces.contains(namespace) && !updateBinding(namespace)) {
+            unchecked.add(namespace);
+        }
+    }
+
+    /** Updates the RoleBindings that may be outdated. The next call retries those that fail. */
+    synchronized void updateBindings() {
+        unchecked.removeIf(this::updateBinding);
+    }
+
+    /** Returns false if the namespace has to be checked again: a missing RoleBinding may be added, and the cache may lag. */
+    private boolean updateBinding(String namespace) {
+        boolean inUse = isInUse(namespace);
+        try {
+            Optional<RoleBinding> binding = binding(namespace);
+            if (binding.isEmpty()) {
+                return !inUse;
+            }
+            boolean cacheLags = !inUse && isOn(binding.get()) && isOnAnyResource(namespace);
+            return !cacheLags && set(binding.get(), inUse);
+        } catch (RuntimeException e) {
+            LogEntry.of("cannot update the RoleBinding, retrying")
+                    .with(LogKey.NAME, namespace + "/" + BINDING)
+                    .log(LOG, Logger.Level.DEBUG, e);
+            return false;
+        }
+    }
+
+    private boolean isInUse(String namespace) {
+        return finalized.stream().anyMatch(id -> id.namespace().equals(namespace));
+    }
+
+    private boolean isOnAnyResource(String namespace) {
+        return client
+                .genericKubernetesResources(ClusterCache.RESOURCE)
+                .inNamespace(namespace)
+                .list()
+                .getItems()
+                .stream()
+                .anyMatch(Finalizers::isOn);
+    }
+
+    private Optional<RoleBinding> binding(String namespace) {
+        return unlessRefused(() -> client.rbac()
+                .roleBindings()
+                .inNamespace(namespace)
+                .withName(BINDING)
+                .get());
+    }
+
+    /** Returns false if the API server rejects the change. A policy against it must not block the removal of ensembles. */
+    private boolean set(RoleBinding binding, boolean present) {
+        if (isOn(binding) == present) {
+            return true;
+        }
+        Map<String, Object> metadata = new TreeMap<>(Precondition.metadata(binding));
+        metadata.put("finalizers", finalizers(binding, present));
+        return unlessRefused(() -> MergePatch.apply(client, client.resource(binding), Map.of("metadata", metadata)))
+                .isPresent();
+    }
+
+    private static Set<String> finalizers(HasMetadata object, boolean withOurs) {
+        Set<String> finalizers = new TreeSet<>(object.getFinalizers());
+        if (withOurs) {
+            finalizers.add(Teardown.FINALIZER);
+        } else {
+            finalizers.remove(Teardown.FINALIZER);
+        }
+        return finalizers;
+    }
+
+    private static <T> Optional<T> unlessRefused(Supplier<T> call) {
+        try {
+            return Optional.ofNullable(call.get());
+        } catch (KubernetesClientException e) {
+            ApiFailure failure = new ApiFailure(e);
+            if (failure.refused() || failure.notFound()) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+}
