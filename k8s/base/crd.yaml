@@ -23,31 +23,24 @@ spec:
       type: "integer"
     - jsonPath: ".spec.version"
       name: "Version"
-      priority: 0
       type: "string"
     - jsonPath: ".spec.voters"
       name: "Voters"
-      priority: 0
       type: "integer"
     - jsonPath: ".status.conditions[?(@.type==\"Ready\")].status"
       name: "Ready"
-      priority: 0
       type: "string"
     - jsonPath: ".status.leader"
       name: "Leader"
-      priority: 0
       type: "integer"
     - jsonPath: ".status.rollout.gate"
       name: "Gate"
-      priority: 0
       type: "string"
     - jsonPath: ".status.rollout.reason"
       name: "Rollout"
-      priority: 0
       type: "string"
     - jsonPath: ".metadata.creationTimestamp"
       name: "Age"
-      priority: 0
       type: "date"
     name: "v1beta1"
     schema:
@@ -1518,31 +1511,24 @@ spec:
       type: "integer"
     - jsonPath: ".spec.version"
       name: "Version"
-      priority: 0
       type: "string"
     - jsonPath: ".spec.voters"
       name: "Voters"
-      priority: 0
       type: "integer"
     - jsonPath: ".status.conditions[?(@.type==\"Ready\")].status"
       name: "Ready"
-      priority: 0
       type: "string"
     - jsonPath: ".status.leader"
       name: "Leader"
-      priority: 0
       type: "integer"
     - jsonPath: ".status.rollout.gate"
       name: "Gate"
-      priority: 0
       type: "string"
     - jsonPath: ".status.rollout.reason"
       name: "Rollout"
-      priority: 0
       type: "string"
     - jsonPath: ".metadata.creationTimestamp"
       name: "Age"
-      priority: 0
       type: "date"
     name: "v1alpha1"
     schema:

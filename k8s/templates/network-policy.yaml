@@ -17,5 +17,7 @@
 {{- range $direction := list "ingress" "egress" }}
 {{- range get $values $direction | default list }}{{ include "ensembled.add" (dict "object" $policy "path" (printf "/spec/%s/-" $direction) "value" .) }}{{ end }}
 {{- end }}
+{{- /* The API server drops an empty list, which a tool that compares the two may report as drift. */}}
+{{- if not $policy.spec.ingress }}{{ $_ := unset $policy.spec "ingress" }}{{ end }}
 {{- include "ensembled.object" (dict "object" $policy "namespace" .Release.Namespace) }}
 {{- end }}

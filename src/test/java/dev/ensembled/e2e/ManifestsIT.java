@@ -180,7 +180,7 @@ class ManifestsIT {
     private static Set<String> fields(String yaml) throws IOException {
         Set<String> fields = new TreeSet<>();
         String stable = yaml.replaceAll("(name: ensembled(-backups)?)-[a-z0-9]{10}\\b(?!-)", "$1")
-                .replace("  resourceNames: []\n", "");
+                .replaceAll("  (resourceNames|ingress): \\[]\n", "");
         for (JsonNode object :
                 YAML.readerFor(JsonNode.class).<JsonNode>readValues(stable).readAll()) {
             JsonNode metadata = object.path("metadata");

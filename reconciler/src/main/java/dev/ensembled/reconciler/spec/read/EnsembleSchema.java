@@ -36,6 +36,7 @@ public final class EnsembleSchema {
         CustomResourceDefinitionVersion version =
                 definition.getSpec().getVersions().get(0);
         order(version);
+        omitDefaultPriorities(version);
         CustomResourceDefinitionVersion former = new CustomResourceDefinitionVersionBuilder(version)
                 .withName(ZooKeeperEnsemble.FORMER_VERSION)
                 .withStorage(false)
@@ -65,6 +66,13 @@ public final class EnsembleSchema {
         List<CustomResourceColumnDefinition> columns = new ArrayList<>(version.getAdditionalPrinterColumns());
         columns.sort(Comparator.comparing(column -> column.getName().equals("Age")));
         version.setAdditionalPrinterColumns(columns);
+    }
+
+    /** The API server drops {@code priority: 0}, so Argo CD would report a CRD with that field as out of sync forever. */
+    private static void omitDefaultPriorities(CustomResourceDefinitionVersion version) {
+        version.getAdditionalPrinterColumns().stream()
+                .filter(column -> Integer.valueOf(0).equals(column.getPriority()))
+                .forEach(column -> column.setPriority(null));
     }
 
     /** The schema of a spec, extracted from the definition once. Callers must not change it. */
