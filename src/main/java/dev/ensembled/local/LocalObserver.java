@@ -90,7 +90,7 @@ final class LocalObserver {
         ServerConfiguration next = wanted.apply(members);
         Set<CertificateUse> inUse = AppliedConfiguration.certificates(applied);
         ServerConfiguration released = applied.map(AppliedConfiguration::target).orElse(next);
-        List<ObjectState> stores = certificates.states(desired, inUse);
+        List<ObjectState> stores = certificates.states(desired, inUse, () -> supervisor.aspects(desired.id()));
         ObjectState configuration = configuration(desired.id(), applied, released, replicas);
         Optional<Unreleased> unreleased = next.differences(released).isEmpty()
                 ? Optional.empty()

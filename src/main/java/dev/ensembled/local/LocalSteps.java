@@ -156,12 +156,12 @@ final class LocalSteps {
         if (last.isPresent() && !step.releases()) {
             boolean hasSecrets = step.objects().stream().anyMatch(object -> !object.isWorkload());
             Outcome kept = keep(id, last.get().target(), step.replicas());
-            return hasSecrets ? wanted.ensureSecrets(desired, last) : kept;
+            return hasSecrets ? wanted.ensureSecrets(desired, last, supervisor) : kept;
         }
         Optional<String> refusal = LocalSupport.refusal(desired.spec());
         Outcome allowed = refusal.isPresent()
                 ? new Outcome.Blocked(Gate.VERSION, refusal.get())
-                : wanted.ensureSecrets(desired, last);
+                : wanted.ensureSecrets(desired, last, supervisor);
         if (!allowed.isApplied()) {
             return allowed;
         }

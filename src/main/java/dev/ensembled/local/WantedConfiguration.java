@@ -2,6 +2,7 @@ package dev.ensembled.local;
 
 import dev.ensembled.local.process.Security;
 import dev.ensembled.local.process.ServerConfiguration;
+import dev.ensembled.local.process.Supervisor;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.desired.CertificateUse;
 import dev.ensembled.reconciler.desired.Desired;
@@ -27,8 +28,10 @@ record WantedConfiguration(LocalSecrets secrets, ServerCertificates certificates
     private static final String NO_DIGEST = "to be generated";
 
     /** Checks the Secrets that the spec asks for, and writes what servers read of them. */
-    Outcome ensureSecrets(Desired desired, Optional<AppliedConfiguration> applied) {
-        return users.check(desired).and(certificates.ensure(desired, AppliedConfiguration.certificates(applied)));
+    Outcome ensureSecrets(Desired desired, Optional<AppliedConfiguration> applied, Supervisor supervisor) {
+        return users.check(desired)
+                .and(certificates.ensure(
+                        desired, AppliedConfiguration.certificates(applied), () -> supervisor.aspects(desired.id())));
     }
 
     /**

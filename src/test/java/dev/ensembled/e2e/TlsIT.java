@@ -108,7 +108,7 @@ class TlsIT {
         STAGE.secret(QUORUM, successor.issue());
         String pushed = STAGE.push(encrypted.maxClientConnections(71));
         String reason = STAGE.awaitGate(ensemble, pushed, "certificate");
-        assertThat(reason).contains("first add the new CA");
+        assertThat(reason).contains("put both the old and the new CA");
         assertThat(ensemble.pods().since(start).takedowns()).isEmpty();
 
         // When both authorities are trusted, then the new certificate is rolled out

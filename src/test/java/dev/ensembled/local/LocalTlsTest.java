@@ -153,6 +153,25 @@ class LocalTlsTest {
 
     @Tag("long")
     @Test
+    void certificateOfANewCaIsServedAfterARestartWithBothCas() throws Exception {
+        Desired desired = Desired.of(ID, spec(1).tls(CLIENTS).build(), 1);
+        secret("kafka-client-tls", AUTHORITY.issue());
+        Observed before = ensemble.settle(desired);
+        TestAuthority successor = new TestAuthority("successor");
+        Map<String, String> both = new TreeMap<>(successor.issue());
+        both.put("ca.crt", AUTHORITY.pem() + successor.pem());
+
+        secret("kafka-client-tls", both);
+
+        Result changed = ensemble.drive(
+                result -> certificate(ensemble.status().connection().tlsServers())
+                        .filter(now -> now.getIssuerX500Principal().getName().contains("successor"))
+                        .isPresent());
+        assertThat(uids(changed.observed())).doesNotContainAnyElementsOf(uids(before));
+    }
+
+    @Tag("long")
+    @Test
     void serversDoNotRestartToAuthenticateClientsWithoutAuthorities() throws Exception {
         Map<String, String> data = new TreeMap<>(AUTHORITY.issue());
         data.remove("ca.crt");

@@ -122,6 +122,13 @@ public record ServerCertificate(List<X509Certificate> chain, PrivateKey key, Lis
         }
     }
 
+    /** Whether one of this certificate's CAs accepts both this certificate and the other. */
+    public boolean sharesAuthorityWith(ServerCertificate other) {
+        return authorities.stream()
+                .map(authority -> new ServerCertificate(chain, key, List.of(authority)))
+                .anyMatch(one -> isAcceptedBy(one) && other.isAcceptedBy(one));
+    }
+
     /**
      * Returns the TLS context of a client that has this certificate, and accepts servers as servers accept each other: whatever names
      * their certificates have.

@@ -33,7 +33,7 @@ public record ServerSecrets(SuperUserSecrets superUser, ServerCertificates certi
     /** Returns the states of the Secrets that ensembled writes, compared with what the spec asks for. */
     public List<ObjectState> states(Desired desired, Workload servers, boolean formed) {
         List<ObjectState> states = new ArrayList<>(List.of(superUser.state(desired, formed)));
-        states.addAll(certificates.states(desired, servers.certificates()));
+        states.addAll(certificates.states(desired, servers.certificates(), servers::aspects));
         return states;
     }
 
@@ -47,7 +47,7 @@ public record ServerSecrets(SuperUserSecrets superUser, ServerCertificates certi
         return superUser
                 .ensure(desired)
                 .and(checkUsers(desired, servers))
-                .and(certificates.ensure(desired, servers.certificates()));
+                .and(certificates.ensure(desired, servers.certificates(), servers::aspects));
     }
 
     /** Servers that have users keep them while others cannot be used: this must not keep the other objects from being applied. */

@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -35,6 +36,13 @@ public record Workload(
                 .orElseGet(() -> pods.get().stream().map(Pod::getMetadata));
         return servers.flatMap(server -> CertificateUse.of(Aspects.of(server.getAnnotations())).stream())
                 .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Returns the aspects with which each pod was created. */
+    public List<Map<String, String>> aspects() {
+        return pods.get().stream()
+                .map(pod -> Aspects.of(pod.getMetadata().getAnnotations()))
+                .toList();
     }
 
     /** Returns the fingerprint of the users that the servers have; empty if they have none. */

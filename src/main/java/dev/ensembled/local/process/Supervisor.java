@@ -65,6 +65,14 @@ public final class Supervisor implements AutoCloseable {
         return new TreeMap<>(slots.getOrDefault(ensemble, new TreeMap<>()));
     }
 
+    /** The aspects with which each server of an ensemble was last started. */
+    public List<Map<String, String>> aspects(EnsembleId ensemble) {
+        return slots(ensemble).values().stream()
+                .flatMap(slot -> slot.state().record().stream())
+                .map(ProcessRecord::aspects)
+                .toList();
+    }
+
     /** Takes over the processes that an earlier daemon left running. */
     public void adopt(EnsembleId ensemble, Optional<ServerConfiguration> applied, SortedMap<Integer, Ports> replicas)
             throws IOException {

@@ -19,8 +19,8 @@ import java.util.TreeSet;
  * @param storesTitle what people call the Secret with the stores
  */
 record CertificateCheck(ServerCertificate certificate, Optional<Secret> stores, String storesTitle, Instant now) {
-    private static final String THREE_STEPS = "first add the new CA to " + CertificateSecret.AUTHORITIES
-            + " beside the present one, then change the certificate, then remove the old CA";
+    private static final String TRUST_BOTH = "put both the old and the new CA into " + CertificateSecret.AUTHORITIES
+            + ", and ensembled changes over safely (docs/tls.md#change-the-ca)";
 
     /**
      * Returns what is wrong with the certificate, as a predicate; empty if it can be used.
@@ -63,15 +63,21 @@ record CertificateCheck(ServerCertificate certificate, Optional<Secret> stores, 
      * notices the problem only if an authority of clients has signed them, as is usual.
      */
     private Optional<String> lostAuthority(ClientTls port) {
-        Optional<ServerCertificate> former = former();
-        return port.authentication() == Authentication.None
-                        || former.filter(present -> present.isAcceptedBy(present))
-                                .isEmpty()
-                        || goesTogetherWith(former.get())
-                ? Optional.empty()
-                : Optional.of(
+        return verified(CertificateUse.CLIENT, port)
+                .filter(former -> !goesTogetherWith(former))
+                .map(former ->
                         "has a certificate and CAs that do not go together with those that the servers use now, so that no"
-                                + " client with a certificate could connect: " + THREE_STEPS);
+                                + " client with a certificate could connect: " + TRUST_BOTH);
+    }
+
+    /** Returns the servers' present certificate, if the servers verify certificates of its CA and another CA signed the next one. */
+    Optional<ServerCertificate> ofOtherAuthority(CertificateUse use, ClientTls port) {
+        return verified(use, port).filter(former -> !former.sharesAuthorityWith(certificate));
+    }
+
+    private Optional<ServerCertificate> verified(CertificateUse use, ClientTls port) {
+        return former().filter(present -> use == CertificateUse.QUORUM
+                || (port.authentication() != Authentication.None && present.isAcceptedBy(present)));
     }
 
     /** The certificate that servers have; empty if it has expired, because then the next one has to replace it in any case. */
@@ -79,8 +85,10 @@ record CertificateCheck(ServerCertificate certificate, Optional<Secret> stores, 
         return stores.flatMap(CertificateSecret::inUse).filter(present -> !present.hasExpired(now));
     }
 
+    /** The servers need not trust the next certificate yet if the next CAs do: {@link EnsembleCertificate} gives them those CAs first. */
     private boolean goesTogetherWith(ServerCertificate former) {
-        return certificate.isAcceptedBy(former) && former.isAcceptedBy(certificate);
+        return former.isAcceptedBy(certificate)
+                && (certificate.isAcceptedBy(former) || certificate.isAcceptedBy(certificate));
     }
 
     /** Where servers accept only clients with a certificate, ensembled presents the certificate of the servers. */
@@ -104,6 +112,6 @@ record CertificateCheck(ServerCertificate certificate, Optional<Secret> stores, 
                 ? Optional.empty()
                 : Optional.of(
                         "has a certificate and CAs that do not go together with those that the servers use now, so that"
-                                + " a restarted server could not join the others: " + THREE_STEPS);
+                                + " a restarted server could not join the others: " + TRUST_BOTH);
     }
 }

@@ -78,6 +78,15 @@ record CertificateSecret(Secret secret) {
                 .build();
     }
 
+    /** Returns these CAs with the certificate and the key from the servers' stores. */
+    CertificateSecret withKeyOf(Secret stores) {
+        String keyStore = value(stores, CertificateUse.KEY_STORE).orElseThrow();
+        return new CertificateSecret(new SecretBuilder(secret)
+                .addToData(CERTIFICATE, keyStore)
+                .addToData(KEY, keyStore)
+                .build());
+    }
+
     /** Reads the certificate that servers have, from their stores; empty if it cannot be read. */
     static Optional<ServerCertificate> inUse(Secret stores) {
         try {

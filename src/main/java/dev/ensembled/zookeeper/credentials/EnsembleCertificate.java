@@ -1,5 +1,6 @@
 package dev.ensembled.zookeeper.credentials;
 
+import dev.ensembled.common.certificate.ServerCertificate;
 import dev.ensembled.common.certificate.UnusableCertificateException;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.desired.CertificateUse;
@@ -15,6 +16,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * The certificate that the servers of one ensemble have for one use. A person or cert-manager writes it to one Secret; from
@@ -28,24 +30,55 @@ record EnsembleCertificate(SecretStore secrets, Clock clock, Desired desired, Ce
     }
 
     /** The state of the stores, compared with the certificate from which they are made. */
-    ObjectState storesState(boolean inUse) {
-        return new ObjectState("Secret", names().stores(use), state(inUse), List.of(), "");
+    ObjectState storesState(boolean inUse, BooleanSupplier restarted) {
+        return new ObjectState("Secret", names().stores(use), state(inUse, restarted), List.of(), "");
     }
 
     /**
      * Servers keep their certificate if its Secret is deleted, or has another certificate that cannot be used. Stores that are left over from
      * an earlier time are replaced, or the reason why not is reported.
      */
-    private State state(boolean inUse) {
+    private State state(boolean inUse, BooleanSupplier restarted) {
         Optional<Secret> stores = stores();
         if (stores.isEmpty()) {
             return State.MISSING;
         }
         return next(stores.get())
-                        .filter(source -> !inUse || problem(source, stores).isEmpty())
+                        .filter(source -> !inUse
+                                || (problem(source, stores).isEmpty() && !awaitsRestart(source, stores, restarted)))
                         .isPresent()
                 ? State.OUTDATED
                 : State.CURRENT;
+    }
+
+    /** A certificate of a new CA waits until every server has restarted with that CA: only a restart proves that a server trusts it. */
+    private boolean awaitsRestart(CertificateSecret source, Optional<Secret> stores, BooleanSupplier restarted) {
+        return ofOtherAuthority(source, stores)
+                        .filter(checked(source)::isAcceptedBy)
+                        .isPresent()
+                && !restarted.getAsBoolean();
+    }
+
+    /** Returns what the stores get next. If the servers do not trust the CA of the new certificate yet, they get only the CAs. */
+    private CertificateSecret nextStep(CertificateSecret source, Optional<Secret> stores) {
+        return ofOtherAuthority(source, stores)
+                .filter(present -> !checked(source).isAcceptedBy(present))
+                .map(present -> source.withKeyOf(stores.orElseThrow()))
+                .orElse(source);
+    }
+
+    private Optional<ServerCertificate> ofOtherAuthority(CertificateSecret source, Optional<Secret> stores) {
+        return new CertificateCheck(checked(source), stores, storesTitle(), clock.instant())
+                .ofOtherAuthority(use, desired.spec().tls().client());
+    }
+
+    /** Returns the certificate of a Secret in which {@link #problem} found nothing wrong. */
+    private static ServerCertificate checked(CertificateSecret source) {
+        try {
+            return source.certificate();
+        } catch (UnusableCertificateException e) {
+            throw new IllegalStateException("the certificate was read before", e);
+        }
     }
 
     /** Returns the certificate that is to replace the present one, if there is another. */
@@ -83,9 +116,9 @@ record EnsembleCertificate(SecretStore secrets, Clock clock, Desired desired, Ce
     }
 
     /** Makes the stores from the certificate, unless they are made or the certificate cannot be used. */
-    Outcome ensure(boolean inUse) {
+    Outcome ensure(boolean inUse, BooleanSupplier restarted) {
         forget();
-        if (state(inUse) == State.CURRENT) {
+        if (state(inUse, restarted) == State.CURRENT) {
             return new Outcome.Applied();
         }
         Optional<String> denial = denial();
@@ -100,9 +133,11 @@ record EnsembleCertificate(SecretStore secrets, Clock clock, Desired desired, Ce
                             + " already exists and is not managed by ensembled: rename the ensemble, or delete the Secret");
         }
         Optional<CertificateSecret> source = source();
-        Optional<String> problem =
-                source.isEmpty() ? Optional.of(missing()) : problem(source.get(), stores.filter(secret -> inUse));
-        return problem.isPresent() ? new Outcome.Blocked(Gate.CERTIFICATE, problem.get()) : write(source.get(), stores);
+        Optional<Secret> present = stores.filter(secret -> inUse);
+        Optional<String> problem = source.isEmpty() ? Optional.of(missing()) : problem(source.get(), present);
+        return problem.isPresent()
+                ? new Outcome.Blocked(Gate.CERTIFICATE, problem.get())
+                : write(nextStep(source.get(), present), stores);
     }
 
     private String missing() {

@@ -19,8 +19,11 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Gives the servers of each ensemble their certificates: from the Secrets {@code NAME-quorum-tls} and {@code NAME-client-tls}, which a
@@ -53,10 +56,13 @@ public final class ServerCertificates {
      * Returns the states of the stores that servers need, compared with their certificates.
      *
      * @param inUse what servers have certificates for now
+     * @param running the aspects of each server that exists
      */
-    public List<ObjectState> states(Desired desired, Set<CertificateUse> inUse) {
+    public List<ObjectState> states(
+            Desired desired, Set<CertificateUse> inUse, Supplier<List<Map<String, String>>> running) {
         return needed(desired, inUse).stream()
-                .map(certificate -> certificate.storesState(inUse.contains(certificate.use())))
+                .map(certificate -> certificate.storesState(
+                        inUse.contains(certificate.use()), restarted(desired, certificate.use(), running)))
                 .toList();
     }
 
@@ -75,13 +81,25 @@ public final class ServerCertificates {
      * Makes the stores from each usable certificate that servers need, and returns the first failure.
      *
      * @param inUse what servers have certificates for now
+     * @param running the aspects of each server that exists
      */
-    public Outcome ensure(Desired desired, Set<CertificateUse> inUse) {
+    public Outcome ensure(Desired desired, Set<CertificateUse> inUse, Supplier<List<Map<String, String>>> running) {
         Outcome outcome = new Outcome.Applied();
         for (EnsembleCertificate certificate : needed(desired, inUse)) {
-            outcome = outcome.and(certificate.ensure(inUse.contains(certificate.use())));
+            outcome = outcome.and(certificate.ensure(
+                    inUse.contains(certificate.use()), restarted(desired, certificate.use(), running)));
         }
         return outcome;
+    }
+
+    /** Whether every server has started with the CAs that are in its stores now. */
+    private BooleanSupplier restarted(
+            Desired desired, CertificateUse use, Supplier<List<Map<String, String>>> running) {
+        return () -> {
+            String current =
+                    withCertificates(desired, ServerTls.of(desired)).aspects().get(use.aspect());
+            return running.get().stream().allMatch(aspects -> Objects.equals(current, aspects.get(use.aspect())));
+        };
     }
 
     /** Adds digests of what the certificates have, because servers are restarted when they get others. */

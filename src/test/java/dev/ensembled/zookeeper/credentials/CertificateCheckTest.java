@@ -40,8 +40,8 @@ class CertificateCheckTest {
         Map<String, String> renewed = new TreeMap<>(successor.issue());
 
         assertThat(problem(renewed, Authentication.None)).isEmpty();
-        assertThat(problem(renewed, Authentication.Want))
-                .hasValueSatisfying(reason -> assertThat(reason).contains("first add the new CA to ca.crt"));
+        assertThat(problem(renewed, Authentication.Want)).hasValueSatisfying(reason -> assertThat(reason)
+                .contains("put both the old and the new CA into ca.crt"));
 
         Map<String, String> both = new TreeMap<>(PRESENT);
         both.put("ca.crt", AUTHORITY.pem() + successor.pem());

@@ -104,8 +104,8 @@ final class PlatformMessages {
                         Gate.CERTIFICATE,
                         "The other servers would refuse the certificate",
                         "Secret/{kafka-quorum-tls }has a certificate and CAs that do not go together with those that the"
-                                + " servers use now, so that a restarted server could not join the others: {}first add the new CA"
-                                + " to {ca.crt} beside the present one, then change the certificate, then remove the old CA"),
+                                + " servers use now, so that a restarted server could not join the others: {}put both the old and"
+                                + " the new CA into {ca.crt}, and ensembled changes over safely (docs/tls.md#change-the-ca)"),
                 refused(
                         Gate.PLAIN_CLIENTS,
                         "Clients without TLS are connected",
