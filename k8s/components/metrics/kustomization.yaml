@@ -2,7 +2,7 @@
 # Prometheus Operator (ServiceMonitor, PodMonitor and PrometheusRule). Label the namespace of Prometheus, whose pods may then
 # connect to the daemon:
 #
-#   kubectl label namespace monitoring ensembled.dev/metrics=allowed
+#   kubectl label namespace monitoring ensembled.dev/metrics=allowed --field-manager=ensembled-cli
 #
 # Prometheus reads only what its serviceMonitorSelector, podMonitorSelector and ruleSelector select, and the sidecar of Grafana
 # only the namespaces that it watches: if they want a label such as release, add it to these resources with a patch in your

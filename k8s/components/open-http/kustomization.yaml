@@ -1,7 +1,7 @@
 # Opens the daemon's web UI, health and fetch hint at port 8080 to all pods of the namespaces that you label, such
 # as the namespace of your monitoring or ingress controller:
 #
-#   kubectl label namespace monitoring ensembled.dev/http=allowed
+#   kubectl label namespace monitoring ensembled.dev/http=allowed --field-manager=ensembled-cli
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

@@ -2,7 +2,7 @@
 # reaches neither the page nor health. The secret of the webhooks is the key webhook-secret of the Secret ensembled-git; see
 # docs/webhooks.md. Label the namespaces whose pods may connect, such as that of your ingress controller:
 #
-#   kubectl label namespace ingress-nginx ensembled.dev/webhooks=allowed
+#   kubectl label namespace ingress-nginx ensembled.dev/webhooks=allowed --field-manager=ensembled-cli
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

@@ -8,6 +8,7 @@ import dev.ensembled.reconciler.history.History;
 import dev.ensembled.reconciler.history.HistoryText;
 import dev.ensembled.reconciler.history.UnreadableHistoryException;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
+import dev.ensembled.reconciler.spec.model.Requests;
 import dev.ensembled.reconciler.spec.model.ZooKeeperEnsemble;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -27,7 +28,6 @@ public final class ClusterEnsembles implements Ensembles {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String GROUP = "/apis/" + ZooKeeperEnsemble.GROUP + "/" + ZooKeeperEnsemble.FORMER_VERSION;
     private static final String RESOURCES = "zookeeperensembles";
-    private static final String FIELD_MANAGER = "ensembled-cli";
 
     private final KubernetesClient client;
     private final ClusterRequests requests;
@@ -44,7 +44,7 @@ public final class ClusterEnsembles implements Ensembles {
 
     /** The ensembles that a command finds. */
     public ClusterEnsembles(KubernetesClient client, Scope scope) {
-        this(client, new ClusterRequests(client, FIELD_MANAGER), scope);
+        this(client, new ClusterRequests(client, Requests.FIELD_MANAGER), scope);
     }
 
     ClusterEnsembles(KubernetesClient client, ClusterRequests requests, Scope scope) {

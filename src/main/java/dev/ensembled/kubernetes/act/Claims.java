@@ -7,6 +7,7 @@ import dev.ensembled.kubernetes.client.MergePatch;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.desired.ObjectNames;
 import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.spec.model.Requests;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -83,6 +84,7 @@ public record Claims(KubernetesClient client) {
                             Gate.VOLUME_REPLACEMENT,
                             "the old volumes would be deleted with their PVCs, and the data on them. To keep them:"
                                     + " kubectl patch persistentvolume " + String.join(" ", lost)
+                                    + " --field-manager=" + Requests.FIELD_MANAGER
                                     + " -p '{\"spec\":{\"persistentVolumeReclaimPolicy\":\"Retain\"}}'. If they need not be"
                                     + " kept, set spec.storage.deletionPolicy to Delete");
         });

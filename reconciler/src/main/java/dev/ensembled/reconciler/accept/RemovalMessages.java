@@ -3,6 +3,7 @@ package dev.ensembled.reconciler.accept;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.PendingRemoval;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
+import dev.ensembled.reconciler.spec.model.Requests;
 
 /** The texts of {@code status.source.message} for a removal that waits for a confirmation. */
 final class RemovalMessages {
@@ -28,8 +29,7 @@ final class RemovalMessages {
         return "It keeps running with its last good spec until the removal is confirmed; then " + then
                 + ". To keep it, define " + id + " in a file again, for example by a revert of the commit. To confirm:"
                 + " ensembled approve " + id.name() + " -n " + id.namespace() + " --removal " + removal.commit()
-                + ", or kubectl -n " + id.namespace() + " annotate --overwrite zke " + id.name()
-                + " ensembled.dev/confirm-removal=" + removal.commit();
+                + ", or " + Requests.command(id, Requests.CONFIRM_REMOVAL, removal.commit());
     }
 
     private static String shortened(String commit) {

@@ -2,6 +2,7 @@ package dev.ensembled.reconciler.accept;
 
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
+import dev.ensembled.reconciler.spec.model.Requests;
 import dev.ensembled.reconciler.spec.read.ParsedCommit;
 import dev.ensembled.reconciler.spec.read.ParsedCommit.Found;
 import dev.ensembled.reconciler.spec.validation.Violation;
@@ -130,8 +131,7 @@ final class SourceMessages {
     }
 
     private static String release(EnsembleId id) {
-        return "kubectl -n " + id.namespace() + " annotate --overwrite zke " + id.name()
-                + " ensembled.dev/source-state=Orphaned";
+        return Requests.command(id, "source-state", "Orphaned");
     }
 
     /** With another deletion policy, the servers would keep running after the deletion of the resource. */

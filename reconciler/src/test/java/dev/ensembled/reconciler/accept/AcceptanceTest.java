@@ -545,7 +545,8 @@ class AcceptanceTest {
         assertThat(of("kafka").source().message())
                 .contains("removes ns/kafka and 1 other ensemble", "then it is deleted", "revert")
                 .contains("ensembled approve kafka -n ns --removal " + HEAD)
-                .contains("annotate --overwrite zke kafka ensembled.dev/confirm-removal=" + HEAD);
+                .contains("annotate --field-manager=ensembled-cli --overwrite zke kafka ensembled.dev/confirm-removal="
+                        + HEAD);
         assertThat(of("pinot").source().removal()).isEqualTo(new PendingRemoval(HEAD, 2, false));
         assertThat(of("pinot").source().message()).contains("orphaned, and keeps running");
     }

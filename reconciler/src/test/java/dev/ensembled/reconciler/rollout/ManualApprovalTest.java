@@ -55,7 +55,8 @@ class ManualApprovalTest {
             assertThat(wait.gate()).hasToString("window");
             assertThat(wait.until()).contains(Instant.parse("2026-03-02T02:00:00Z"));
             assertThat(wait.reason())
-                    .contains("annotate --overwrite zke kafka ensembled.dev/reconcile-now=7:$(date +%s)");
+                    .contains(
+                            "annotate --field-manager=ensembled-cli --overwrite zke kafka ensembled.dev/reconcile-now=7:$(date +%s)");
         });
     }
 

@@ -89,7 +89,7 @@ final class PlatformMessages {
                         Gate.VOLUME_REPLACEMENT,
                         "The former volumes would be deleted",
                         "the old volumes would be deleted with their PVCs, and the data on them. To keep them: kubectl patch"
-                                + " persistentvolume {pvc-1 pvc-2 pvc-3 -p ...}. If they need not be kept, set"
+                                + " persistentvolume {pvc-1 pvc-2 pvc-3 --field-manager=ensembled-cli -p ...}. If they need not be kept, set"
                                 + " spec.storage.deletionPolicy to Delete"),
                 refused(
                         Gate.CERTIFICATE,

@@ -57,6 +57,12 @@ public record Requests(
 
     public static final Requests NONE = named(name -> Optional.empty());
 
+    /**
+     * The field manager of the CLI, and of the kubectl commands that ensembled prints. Flux removes every field whose manager's name starts
+     * with "kubectl" from the objects that it applies.
+     */
+    public static final String FIELD_MANAGER = "ensembled-cli";
+
     private static final String ENSEMBLE = "[a-z0-9-]{1,63}/[a-z0-9.-]{1,253}";
 
     private static final int SHOWN = 200;
@@ -107,8 +113,8 @@ public record Requests(
 
     /** Returns the command by which a person makes a request, to be pasted into a shell. */
     public static String command(EnsembleId id, String request, String value) {
-        return "kubectl -n %s annotate --overwrite zke %s ensembled.dev/%s=%s"
-                .formatted(id.namespace(), id.name(), request, value);
+        return "kubectl -n %s annotate --field-manager=%s --overwrite zke %s ensembled.dev/%s=%s"
+                .formatted(id.namespace(), FIELD_MANAGER, id.name(), request, value);
     }
 
     /** Returns the command by which a person withdraws a request. */

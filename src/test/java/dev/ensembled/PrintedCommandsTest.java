@@ -1,0 +1,75 @@
+package dev.ensembled;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ensembled.reconciler.Golden;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Flux removes the fields of every field manager whose name starts with "kubectl". So a printed command that sets a field of an existing
+ * object must name another manager. Removals need none.
+ */
+class PrintedCommandsTest {
+    private static final Pattern CHANGE = Pattern.compile(
+            "kubectl (?:(?!kubectl |delete |auth )[^`\n])*?(?<= )(annotate|label|patch|set) (?:(?!kubectl )[^`\n])*");
+
+    /** KEY=VALUE, as opposed to an option or to KEY-. */
+    private static final Pattern ASSIGNMENT = Pattern.compile("[ \"][^-\\s\"][^\\s\"]*=");
+
+    private static final Pattern REMOVING_PATCH = Pattern.compile("null|remove|\\[]");
+    private static final Pattern OTHER_MANAGER = Pattern.compile("--field-manager=(?!kubectl)");
+
+    @ParameterizedTest
+    @ValueSource(strings = {"reconciler/src/main", "src/main", "k8s", "docs", "config-repo-sample", "README.md"})
+    void fluxKeepsWhatAPrintedCommandSets(String root) throws IOException {
+        List<String> undone = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(Golden.projectRoot().resolve(root))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                undoneByFlux(new String(Files.readAllBytes(file), UTF_8))
+                        .forEach(command -> undone.add(file.getFileName() + ": " + command));
+            }
+        }
+
+        assertThat(undone)
+                .as("use Requests.command, or add --field-manager=ensembled-cli")
+                .isEmpty();
+    }
+
+    @Test
+    void commandsAreFoundAcrossLines() {
+        assertThat(
+                        undoneByFlux(
+                                """
+                                return "kubectl -n " + namespace
+                                        + " annotate zke " + name + " ensembled.dev/paused=true";
+                                kubectl set env deployment/ensembled \\
+                                    A=b
+                                kubectl patch service zk -p '{"spec": {"type": "ClusterIP"}}'
+                                kubectl label namespace a b=c --field-manager=kubectl-mine
+                                """))
+                .hasSize(4);
+    }
+
+    private static List<String> undoneByFlux(String text) {
+        // Joins the continuation lines of shell commands and of Java's string concatenations.
+        return CHANGE.matcher(text.replaceAll("\\\\\n|\n *(?=\\+ )", " "))
+                .results()
+                .filter(command -> command.group(1).equals("patch")
+                        ? !REMOVING_PATCH.matcher(command.group()).find()
+                        : ASSIGNMENT.matcher(command.group()).find())
+                .map(MatchResult::group)
+                .filter(command -> !OTHER_MANAGER.matcher(command).find())
+                .toList();
+    }
+}
