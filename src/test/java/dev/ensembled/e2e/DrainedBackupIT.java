@@ -6,14 +6,17 @@ import static org.awaitility.Awaitility.await;
 import dev.ensembled.cli.CommandRun;
 import dev.ensembled.e2e.harness.Backups;
 import dev.ensembled.e2e.harness.Ensemble;
+import dev.ensembled.e2e.harness.EnsembleFile;
 import dev.ensembled.e2e.harness.Stage;
 import dev.ensembled.e2e.harness.TestCluster;
+import dev.ensembled.e2e.harness.VolumeClaims;
 import dev.ensembled.reconciler.desired.ObjectNames;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -34,11 +37,8 @@ class DrainedBackupIT {
 
     @Test
     void backupAndRollbackSurviveDrains() throws Exception {
-        Ensemble ensemble = STAGE.create(STAGE.file("solr", 3)
-                .with("storage: {size: 1Gi, storageClassName: network}")
-                .with("config: {digest.enabled: false}")
-                .with("podTemplate: {metadata: {labels: {scenario: drained}}}")
-                .with("backup: {}"));
+        Ensemble ensemble = STAGE.create(
+                file("solr").with("config: {digest.enabled: false}").with("backup: {}"));
         Backups backups = new Backups(STAGE, ensemble);
 
         Pod evicted = awaitPod("solr-backup-", DrainedBackupIT::runs);
@@ -52,7 +52,8 @@ class DrainedBackupIT {
         STAGE.awaitSettled(ensemble, ensemble.status("source", "commit"));
 
         // When a rollback loses the pod of its own backup, and then one that has mounted a volume
-        CompletableFuture<CommandRun> rollback = CompletableFuture.supplyAsync(() -> rollBack(backup));
+        CompletableFuture<CommandRun> rollback =
+                restore("solr", "--backup=" + backup, "--roll-back=" + STAGE.namespace() + "/solr", "--yes");
         delete(awaitPod("solr-backup-", DrainedBackupIT::runs));
         delete(awaitPod("solr-2-fill-", pod -> true));
         // And when a node is drained while the volumes are filled
@@ -60,7 +61,33 @@ class DrainedBackupIT {
                 .contains("is being put on the volumes"));
         drain(awaitPod("solr-2-fill-", DrainedBackupIT::runs));
 
-        CommandRun run = rollback.get();
+        requireSuccess(rollback, ensemble);
+    }
+
+    @Test
+    void recoverySurvivesADrainAndTheLossOfItsSourcePod() throws Exception {
+        Ensemble ensemble = STAGE.create(file("nifi"));
+        VolumeClaims volumes = new VolumeClaims(STAGE.client(), STAGE.namespace(), "nifi");
+        volumes.delete(volumes.claim(0));
+        volumes.delete(volumes.claim(1));
+        STAGE.deleteAtOnce(List.of("nifi-0", "nifi-1"));
+        STAGE.awaitStalled(ensemble, "DataLost");
+
+        CompletableFuture<CommandRun> recovery = restore("nifi", "--from-member=3");
+        delete(awaitPod("nifi-2-read-", DrainedBackupIT::runs));
+        drain(awaitPod("nifi-2-read-", DrainedBackupIT::runs));
+
+        requireSuccess(recovery, ensemble);
+    }
+
+    private static EnsembleFile file(String name) {
+        return STAGE.file(name, 3)
+                .with("storage: {size: 1Gi, storageClassName: network}")
+                .with("podTemplate: {metadata: {labels: {drained: " + name + "}}}");
+    }
+
+    private static void requireSuccess(CompletableFuture<CommandRun> command, Ensemble ensemble) throws Exception {
+        CommandRun run = command.get();
         assertThat(run.code()).as(run.out() + run.err()).isZero();
         STAGE.awaitSettled(ensemble, ensemble.status("source", "commit"));
     }
@@ -104,7 +131,9 @@ class DrainedBackupIT {
         List<String> words = List.of(command.replace("NODE", node).split(" +", -1));
         try {
             String output = TestCluster.kubectl(words.stream().skip(1).toArray(String[]::new))
-                    .and("--pod-selector", "scenario=drained")
+                    .and(
+                            "--pod-selector",
+                            "drained=" + pod.getMetadata().getLabels().get("drained"))
                     .within(PATIENCE)
                     .run();
             assertThat(output)
@@ -115,15 +144,11 @@ class DrainedBackupIT {
         }
     }
 
-    private static CommandRun rollBack(String backup) {
-        return CommandRun.of(
-                "restore",
-                "solr",
-                "--namespace=" + STAGE.namespace(),
-                "--kubeconfig=" + TestCluster.kubeconfigWithToken(),
-                "--backup=" + backup,
-                "--roll-back=" + STAGE.namespace() + "/solr",
-                "--yes",
-                "--timeout=8m");
+    private static CompletableFuture<CommandRun> restore(String name, String... options) {
+        List<String> words = new ArrayList<>(List.of("restore", name, "--timeout=8m"));
+        words.add("--namespace=" + STAGE.namespace());
+        words.add("--kubeconfig=" + TestCluster.kubeconfigWithToken());
+        words.addAll(List.of(options));
+        return CompletableFuture.supplyAsync(() -> CommandRun.of(words.toArray()));
     }
 }
