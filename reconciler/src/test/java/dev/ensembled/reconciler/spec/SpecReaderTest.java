@@ -45,7 +45,7 @@ class SpecReaderTest {
         assertThat(spec.version()).isEqualTo("3.9.5");
         assertThat(spec.image()).startsWith("registry.example:5000/mirror/zookeeper:3.9.5@sha256:");
         assertThat(spec.servers()).isEqualTo(7);
-        assertThat(spec.jvm().options()).containsExactly("-XX:+UseG1GC", "-Dzookeeper.example=1");
+        assertThat(spec.jvm().options()).containsExactly("-XX:+UseG1GC", "-Dzookeeper.snapCount=1000");
         assertThat(spec.metrics()).isEqualTo(new MetricsSpec(7070));
         assertThat(spec.storage())
                 .isEqualTo(

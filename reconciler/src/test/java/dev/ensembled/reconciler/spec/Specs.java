@@ -34,7 +34,7 @@ public final class Specs {
                 authProvider.sasl: org.apache.zookeeper.server.auth.SASLAuthenticationProvider
                 group.1: "1:2:3:4:5"
                 weight.5: 0
-              jvm: {heap: 1Gi, options: [-XX:+UseG1GC, "-Dzookeeper.example=1"]}
+              jvm: {heap: 1Gi, options: [-XX:+UseG1GC, "-Dzookeeper.snapCount=1000"]}
               metrics: {port: 7070}
               storage: {size: 10Gi, storageClassName: fast, log: {size: 5Gi}, deletionPolicy: Orphan}
               podTemplate:

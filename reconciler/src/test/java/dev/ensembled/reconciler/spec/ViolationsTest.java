@@ -241,7 +241,7 @@ class ViolationsTest {
                         "config: {db.autocreate: true}",
                         "spec.config.db.autocreate: ensembled owns this key: it would allow"),
                 arguments("config: {ticktime: 1000}", "spec.config.ticktime: unknown key: did you mean tickTime?"),
-                arguments("config: {datadir: /x}", "did you mean dataDir? ensembled owns that key: the mount"),
+                arguments("config: {datadir: /x}", "unknown key: ensembled owns dataDir: the mount"),
                 arguments(
                         "config: {maxClientCnxn: 1}",
                         "spec.config.maxClientCnxn: unknown key: did you mean maxClientCnxns?"),
@@ -332,7 +332,7 @@ class ViolationsTest {
                         "the server reads admin.enableServer from zoo.cfg"),
                 arguments(
                         "jvm: {options: [-Dzookeeper.jute.maxbuffer=5]}",
-                        "the server does not read zookeeper.jute.maxbuffer: use -Djute.maxbuffer=5"),
+                        "the server does not read zookeeper.jute.maxbuffer: remove it, and add -Djute.maxbuffer=5"),
                 arguments(
                         "jvm: {options: [-DsnapCount=5]}",
                         "the server does not read the system property snapCount: set"),
@@ -702,7 +702,8 @@ class ViolationsTest {
     @Test
     void harmlessRemarkIsANote() {
         // Given
-        String text = Specs.with("image: mirror/zookeeper:3.9.4\nconfig: {my.plugin.key: 1, forceSync: 'no'}");
+        String text =
+                Specs.with("image: registry.example/zookeeper:3.9.4\nconfig: {my.plugin.key: 1, forceSync: 'no'}");
 
         // When
         ParsedCommit parsed = Specs.read(text);
@@ -735,7 +736,7 @@ class ViolationsTest {
                         "placement: {spreadBy: [rack, failure-domain.beta.kubernetes.io/zone, topology.ebs.csi.aws.com/zone]}"),
                 Specs.with(
                         "networkPolicy: {clients: [{podSelector: {}, namespaceSelector: {matchLabels: {a: b}}},"
-                                + " {ipBlock: {cidr: '2001:db8::/64', except: [192.0.2.0/24]}}, {ipBlock: {cidr: 010.0.0.0/8}}]}"),
+                                + " {ipBlock: {cidr: '2001:db8::/64', except: ['2001:db8::/96']}}, {ipBlock: {cidr: 10.0.0.0/8}}]}"),
                 Specs.with("podTemplate: {spec: {tolerations: [{key: a, operator: '', effect: ''}]}}"),
                 Specs.with("jvm: {options: [-Dzookeeper.console.threshold=warn]}"),
                 Specs.with(

@@ -16,6 +16,7 @@ final class OtherPlaces {
     private static final String CLASS = "storage.storageClassName";
     private static final String BUDGET = "budget.maxUnavailable";
     private static final String METADATA = "podTemplate.metadata";
+    private static final String METRICS = "metrics: {}";
     private static final String CRON = "backup.cron";
     private static final String KEEP = "backup.keep";
     private static final String DESTINATION =
@@ -38,14 +39,20 @@ final class OtherPlaces {
             entry("chroot", "chroots"),
             entry("conf", "config"),
             entry("configuration", "config"),
+            entry("exporter", METRICS),
             entry("heap", HEAP),
             entry("heapSize", HEAP),
+            entry("jmx", METRICS),
+            entry("jmxOptions", METRICS),
+            entry("jmxPort", METRICS),
             entry("jvm.heapSize", HEAP),
+            entry("jvm.jmx", METRICS),
             entry("jvmFlags", OPTIONS),
             entry("jvmOptions", OPTIONS),
             entry("labels", METADATA),
             entry("maxUnavailable", BUDGET),
             entry("members", SERVERS),
+            entry("monitoring", METRICS),
             entry("networkPolicy.ingress", "networkPolicy.clients"),
             entry("nodes", SERVERS),
             entry("pdb", BUDGET),
@@ -54,6 +61,7 @@ final class OtherPlaces {
             entry("podAnnotations", METADATA),
             entry("podDisruptionBudget", BUDGET),
             entry("podLabels", METADATA),
+            entry("prometheus", METRICS),
             entry("replicaCount", SERVERS),
             entry("replicas", SERVERS),
             entry("restore.from", "restore.backup"),

@@ -4,6 +4,7 @@ import dev.ensembled.reconciler.spec.validation.AdoptRule;
 import dev.ensembled.reconciler.spec.validation.BackupRule;
 import dev.ensembled.reconciler.spec.validation.ChrootRule;
 import dev.ensembled.reconciler.spec.validation.EmptyFieldRule;
+import dev.ensembled.reconciler.spec.validation.ImageRule;
 import dev.ensembled.reconciler.spec.validation.MembershipRule;
 import dev.ensembled.reconciler.spec.validation.MetricsRule;
 import dev.ensembled.reconciler.spec.validation.NetworkPolicyRule;
@@ -40,6 +41,7 @@ final class SpecRules {
     static List<SpecRule> all(Policy policy) {
         return List.of(
                 new VersionRule(),
+                new ImageRule(),
                 new EmptyFieldRule(),
                 new NetworkPolicyRule(),
                 new ServiceRule(policy.exposure()),
@@ -53,7 +55,7 @@ final class SpecRules {
                 new TlsRule(),
                 new RequiredLoginRule(),
                 new JvmRule(policy.jvmOptions()),
-                new JavaOptionsRule(),
+                new JavaOptionsRule(policy.jvmOptions()),
                 new SystemPropertyRule(),
                 new StorageRule(),
                 new AdoptRule(),

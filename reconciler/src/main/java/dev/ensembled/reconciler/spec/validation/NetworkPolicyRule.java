@@ -5,20 +5,13 @@ import dev.ensembled.reconciler.spec.yaml.YamlNode.Field;
 import dev.ensembled.reconciler.spec.yaml.YamlNode.Mapping;
 import dev.ensembled.reconciler.spec.yaml.YamlNode.Scalar;
 import java.util.List;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.Optional;
 
 /**
  * The peers of the NetworkPolicy are as the API server accepts them; a note says which selector selects everything because its
  * labels have no value.
  */
 public final class NetworkPolicyRule implements SpecRule {
-    /** With leading zeros, which the API server accepts here. */
-    private static final String OCTET = "0*(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])";
-
-    private static final Pattern IP_V4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}/([12]?[0-9]|3[0-2])");
-    private static final Pattern IP_V6 = Pattern.compile("(?=.*:)[0-9a-fA-F:.]+/([1-9]?[0-9]|1[01][0-9]|12[0-8])");
-
     @Override
     public void check(Mapping spec, Findings findings) {
         for (String list : List.of("clients", "metrics")) {
@@ -43,16 +36,33 @@ public final class NetworkPolicyRule implements SpecRule {
         for (String selector : List.of("podSelector", "namespaceSelector")) {
             peer.mapping(selector).ifPresent(mapping -> selector(mapping, path + "." + selector, findings));
         }
-        Stream.concat(peer.scalar("ipBlock", "cidr").stream(), peer.items("ipBlock", "except").stream())
-                .filter(Scalar.class::isInstance)
-                .map(Scalar.class::cast)
-                .filter(range -> !isRange(range.text()))
-                .forEach(range -> findings.violation(
-                        range.location(), path + ".ipBlock", "must have ranges such as 192.0.2.0/24 or 2001:db8::/64"));
+        peer.mapping("ipBlock").ifPresent(block -> ipBlock(block, path + ".ipBlock", findings));
     }
 
-    static boolean isRange(String text) {
-        return IP_V4.matcher(text).matches() || IP_V6.matcher(text).matches();
+    private static void ipBlock(Mapping block, String path, Findings findings) {
+        Optional<Scalar> cidr = block.scalar("cidr");
+        cidr.ifPresent(range -> range(range, path, findings));
+        Optional<AddressRange> whole = cidr.flatMap(range -> AddressRange.of(range.text()));
+        for (YamlNode item : block.items("except")) {
+            if (item instanceof Scalar except) {
+                range(except, path, findings);
+                AddressRange.of(except.text())
+                        .flatMap(part -> whole.filter(range -> !range.strictlyContains(part)))
+                        .ifPresent(range -> findings.note(
+                                except.location(),
+                                path,
+                                "Kubernetes rejects an exception that is not a smaller range within " + range.network()
+                                        + ": remove it"));
+            }
+        }
+    }
+
+    private static void range(Scalar range, String path, Findings findings) {
+        if (AddressRange.isRange(range.text())) {
+            AddressRange.warning(range.text()).ifPresent(text -> findings.note(range.location(), path, text));
+        } else {
+            findings.violation(range.location(), path, AddressRange.expected(range.text()));
+        }
     }
 
     private static boolean isSet(Mapping peer, String field) {

@@ -10,14 +10,12 @@ import dev.ensembled.reconciler.spec.yaml.YamlNode.Scalar;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The Service keeps the labels and annotations that ensembled sets, and leads out of the cluster only if the policy allows that. */
 public record ServiceRule(Exposure allowed) implements SpecRule {
     private static final int MAX_ANNOTATION_LENGTH = 4096;
     private static final Set<String> EXTERNAL_TYPES = Set.of("NodePort", "LoadBalancer");
-    private static final Pattern LEADING_ZERO = Pattern.compile("(^|\\.)0[0-9]+[./]");
 
     private static final Set<String> OWNED = Set.of(
             "app.kubernetes.io/name",
@@ -101,10 +99,12 @@ public record ServiceRule(Exposure allowed) implements SpecRule {
             findings.violation(ranges.get(0).location(), path, "requires the type LoadBalancer");
         }
         for (YamlNode item : ranges) {
-            if (item instanceof Scalar range
-                    && (!NetworkPolicyRule.isRange(range.text())
-                            || LEADING_ZERO.matcher(range.text()).find())) {
-                findings.violation(range.location(), path, "must have ranges such as 192.0.2.0/24 or 2001:db8::/64");
+            if (item instanceof Scalar range) {
+                if (AddressRange.isRange(range.text()) && !AddressRange.hasLeadingZero(range.text())) {
+                    AddressRange.warning(range.text()).ifPresent(text -> findings.note(range.location(), path, text));
+                } else {
+                    findings.violation(range.location(), path, AddressRange.expected(range.text()));
+                }
             }
         }
     }

@@ -11,6 +11,7 @@ public final class ContainerMemory {
     private static final BigDecimal MIN_NON_HEAP = BigDecimal.valueOf(128L << 20);
     private static final int OVERHEAD_MIB = 192;
     private static final int MIN_HEAP_MIB = 16;
+    private static final int MAX_HEAP_MIB = 256 << 10;
 
     private ContainerMemory() {}
 
@@ -28,6 +29,16 @@ public final class ContainerMemory {
     public static int containerMiB(String heap) {
         int mebibytes = heapMiB(heap);
         return mebibytes + mebibytes / 4 + OVERHEAD_MIB;
+    }
+
+    /** The largest heap in MiB whose container fits into this much memory. */
+    static long largestHeapMiB(long memoryMiB) {
+        return Math.min(MAX_HEAP_MIB, (memoryMiB - OVERHEAD_MIB) * 4 / 5);
+    }
+
+    /** Whether the heap is at most a quarter of the memory, and at least 1 GiB of the memory has no use. */
+    static boolean isMostlyUnused(long memoryMiB, String heap) {
+        return heapMiB(heap) <= memoryMiB / 4 && memoryMiB - containerMiB(heap) >= 1024 && heapMiB(heap) < MAX_HEAP_MIB;
     }
 
     /** Whether a memory limit leaves the JVM what it needs beside its heap even under low load. */

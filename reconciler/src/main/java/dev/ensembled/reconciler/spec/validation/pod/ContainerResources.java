@@ -7,6 +7,7 @@ import dev.ensembled.reconciler.spec.yaml.Location;
 import dev.ensembled.reconciler.spec.yaml.YamlNode.Mapping;
 import dev.ensembled.reconciler.spec.yaml.YamlNode.Scalar;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -48,6 +49,26 @@ record ContainerResources(
             names.remove("memory");
         }
         names.forEach(this::check);
+        heap.ifPresent(this::noteUnusedMemory);
+    }
+
+    /** Other images and charts derive the heap from the container's memory, so users expect a higher limit to raise it. */
+    private void noteUnusedMemory(String size) {
+        String kind = amount("limits", limits, "memory").isPresent() ? "limits" : "requests";
+        amount(kind, Map.of(), "memory").ifPresent(memory -> {
+            long mebibytes = memory.value()
+                    .toBigInteger()
+                    .shiftRight(20)
+                    .min(BigInteger.valueOf(Integer.MAX_VALUE))
+                    .longValue();
+            if (ContainerMemory.isMostlyUnused(mebibytes, size)) {
+                findings.note(
+                        memory.written().orElseThrow(),
+                        field(kind, "memory"),
+                        "the heap stays at %s, and does not grow with the container's %s: set spec.jvm.heap, to at most %dMi"
+                                .formatted(size, memory.text(), ContainerMemory.largestHeapMiB(mebibytes)));
+            }
+        });
     }
 
     private void check(String name) {

@@ -32,6 +32,8 @@ import java.util.stream.Collectors;
  * exist.
  */
 final class PodTemplateFields {
+    private static final String OWNED = ": remove it, since ensembled owns the field of that name";
+    private static final Set<String> METADATA = Set.of("labels", "annotations");
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final Map<JavaType, Map<String, JavaType>> FIELDS = new ConcurrentHashMap<>();
 
@@ -112,19 +114,36 @@ final class PodTemplateFields {
             return ": set spec.voters and spec.observers";
         }
         if (object.hasRawClass(PodTemplateSpec.class) && ofPod(key)) {
-            return ": move it into podTemplate.spec";
+            return PodFields.ALLOWED.contains(key) ? ": move it into podTemplate.spec" : OWNED;
         }
         if (object.hasRawClass(PodTemplateSpec.class)
                 && fields(MAPPER.constructType(ObjectMeta.class)).containsKey(key)) {
-            return ": move it into podTemplate.metadata";
+            return METADATA.contains(key) ? ": move it into podTemplate.metadata" : OWNED;
         }
         if ((object.hasRawClass(PodTemplateSpec.class) || object.hasRawClass(PodSpec.class)) && ofContainer(key)) {
-            return ": move it into the container zookeeper of podTemplate.spec.containers";
+            if (key.equals("image")) {
+                return ": use spec.image";
+            }
+            return ServerContainerRule.ALLOWED.contains(key) && !key.equals("name")
+                    ? ": move it into the container zookeeper of podTemplate.spec.containers"
+                    : OWNED;
         }
-        Set<String> accepted = object.hasRawClass(PodSpec.class)
-                ? PodFields.ALLOWED
-                : fields(object).keySet();
-        return Suggestion.didYouMean(key, accepted, mapping);
+        return Suggestion.didYouMean(key, accepted(object, mapping), mapping);
+    }
+
+    /** The fields that a spec may set in an object, which are the only ones to suggest. */
+    private static Set<String> accepted(JavaType object, Mapping mapping) {
+        if (object.hasRawClass(PodSpec.class)) {
+            return PodFields.ALLOWED;
+        }
+        if (object.hasRawClass(ObjectMeta.class)) {
+            return METADATA;
+        }
+        boolean server = object.hasRawClass(Container.class)
+                && mapping.scalar("name")
+                        .filter(name -> name.text().equals(PodContainer.SERVER))
+                        .isPresent();
+        return server ? ServerContainerRule.ALLOWED : fields(object).keySet();
     }
 
     /** Refuses a value that the list does not have; an empty text is an unset field to the API server. */

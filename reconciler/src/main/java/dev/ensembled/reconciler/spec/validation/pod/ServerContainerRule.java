@@ -17,7 +17,7 @@ record ServerContainerRule(PodContainer container, Findings findings) {
     private static final String RESTART = "a server that terminates is always restarted";
     private static final String TERMINATION = "the reason of a termination is read from it";
 
-    private static final Set<String> ALLOWED =
+    static final Set<String> ALLOWED =
             Set.of("name", "env", "imagePullPolicy", "resizePolicy", "resources", "securityContext", "volumeMounts");
 
     private static final Map<String, String> REASONS = Map.ofEntries(

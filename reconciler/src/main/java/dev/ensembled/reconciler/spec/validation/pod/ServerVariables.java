@@ -1,5 +1,7 @@
 package dev.ensembled.reconciler.spec.validation.pod;
 
+import dev.ensembled.reconciler.spec.validation.Intent;
+import dev.ensembled.reconciler.spec.validation.server.ServerKeys;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -35,6 +37,18 @@ final class ServerVariables {
         return READ.entrySet().stream()
                 .filter(entry -> entry.getKey().matcher(name).matches())
                 .map(entry -> "ensembled owns this variable: " + entry.getValue())
+                .findFirst()
+                .map(why -> key(name)
+                        .map(key -> why + ". Set " + key + " in spec.config instead")
+                        .orElseGet(() -> Intent.explained(why, name)));
+    }
+
+    /** The key for which images have a variable, such as tickTime for ZOO_TICK_TIME. */
+    private static Optional<String> key(String variable) {
+        String letters =
+                variable.replaceFirst("^(ZOO_CFG|ZOO|ZOOKEEPER|ZK)_", "").replace("_", "");
+        return ServerKeys.names().stream()
+                .filter(key -> key.replaceAll("[._-]", "").equalsIgnoreCase(letters))
                 .findFirst();
     }
 }

@@ -1,16 +1,22 @@
 package dev.ensembled.reconciler.spec.validation.server;
 
 import dev.ensembled.reconciler.spec.validation.Findings;
+import dev.ensembled.reconciler.spec.validation.Scalars;
 import dev.ensembled.reconciler.spec.validation.SpecRule;
+import dev.ensembled.reconciler.spec.validation.server.ServerKeys.Where;
+import dev.ensembled.reconciler.spec.yaml.Location;
 import dev.ensembled.reconciler.spec.yaml.YamlNode.Mapping;
 import dev.ensembled.reconciler.spec.yaml.YamlNode.Scalar;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Notes keys of {@code config} without effect, because a server reads them only if another key enables their feature.
+ * Notes keys of {@code config} and JVM options without effect, because a server reads them only if another key enables their feature.
  */
 public final class IneffectiveKeyRule implements SpecRule {
     private static final String ANY = "";
+    /** More than the schema accepts. */
+    private static final int MAX_SETTINGS = 512;
 
     /**
      * Keys that begin with {@code prefix} take effect only together with another key.
@@ -29,24 +35,47 @@ public final class IneffectiveKeyRule implements SpecRule {
             new Condition("multiAddress.reachability", "multiAddress.enabled", "true"),
             new Condition("emulate353TTLNodes", "extendedTypesEnabled", "true"));
 
+    /** A key of {@code config}, or the JVM option that stands for it. */
+    private record Setting(String key, String value, Location location, String field) {}
+
     @Override
     public void check(Mapping spec, Findings findings) {
-        spec.mapping("config").ifPresent(config -> config.fields().forEach((key, field) -> CONDITIONS.stream()
-                .filter(condition -> key.startsWith(condition.prefix()) && !key.equals(condition.other()))
-                .filter(condition -> !isMet(condition, config) && !isMetBy(condition, spec))
-                .forEach(condition -> findings.note(
-                        field.key(),
-                        "spec.config." + key,
-                        "has no effect without " + condition.other()
-                                + (condition.value().equals(ANY) ? "" : ": " + condition.value())))));
-        spec.scalar("credentials", "users")
-                .filter(users -> Boolean.parseBoolean(users.text()))
-                .flatMap(users -> spec.scalar("config", "fips-mode"))
-                .filter(mode -> Boolean.parseBoolean(mode.text()))
-                .ifPresent(mode -> findings.note(
-                        mode.location(),
-                        "spec.config.fips-mode",
-                        "has no effect with spec.credentials.users, whose logins FIPS does not approve"));
+        List<Setting> settings = settings(spec);
+        boolean users =
+                spec.scalar("credentials", "users").filter(Scalars::isTrue).isPresent();
+        for (Setting setting : settings) {
+            CONDITIONS.stream()
+                    .filter(condition -> setting.key().startsWith(condition.prefix())
+                            && !setting.key().equals(condition.other()))
+                    .filter(condition -> !isMet(condition, settings) && !isMetBy(condition, spec))
+                    .forEach(condition -> findings.note(
+                            setting.location(),
+                            setting.field(),
+                            "has no effect without " + condition.other()
+                                    + (condition.value().equals(ANY) ? "" : ": " + condition.value())));
+            if (users && setting.key().equals("fips-mode") && Boolean.parseBoolean(setting.value())) {
+                findings.note(
+                        setting.location(),
+                        setting.field(),
+                        "has no effect with spec.credentials.users, whose logins FIPS does not approve");
+            }
+        }
+    }
+
+    private static List<Setting> settings(Mapping spec) {
+        List<Setting> settings = new ArrayList<>();
+        spec.mapping("config").ifPresent(config -> config.fields()
+                .forEach((key, field) -> settings.add(new Setting(
+                        key, config.scalar(key).map(Scalar::text).orElse(""), field.key(), "spec.config." + key))));
+        for (SystemProperty property : SystemProperty.of(spec)) {
+            property.key()
+                    .filter(key -> ServerKeys.of(key)
+                            .filter(known -> known.where() == Where.PROPERTY)
+                            .isPresent())
+                    .ifPresent(key ->
+                            settings.add(new Setting(key, property.value(), property.location(), property.field())));
+        }
+        return settings.subList(0, Math.min(settings.size(), MAX_SETTINGS));
     }
 
     /** {@code metrics} sets the provider whose other keys {@code config} may set. */
@@ -55,10 +84,11 @@ public final class IneffectiveKeyRule implements SpecRule {
                 && spec.mapping("metrics").isPresent();
     }
 
-    private static boolean isMet(Condition condition, Mapping config) {
-        return config.scalar(condition.other())
-                .map(Scalar::text)
-                .filter(text -> condition.value().equals(ANY) || text.equals(condition.value()))
-                .isPresent();
+    private static boolean isMet(Condition condition, List<Setting> settings) {
+        return settings.stream()
+                .filter(setting -> setting.key().equals(condition.other())
+                        && !setting.value().isEmpty())
+                .anyMatch(setting ->
+                        condition.value().equals(ANY) || setting.value().equals(condition.value()));
     }
 }

@@ -1,6 +1,8 @@
 package dev.ensembled.reconciler.spec.validation.server;
 
 import dev.ensembled.reconciler.spec.validation.Findings;
+import dev.ensembled.reconciler.spec.validation.Intent;
+import dev.ensembled.reconciler.spec.validation.Policy.JvmOptions;
 import dev.ensembled.reconciler.spec.validation.SpecRule;
 import dev.ensembled.reconciler.spec.validation.Suggestion;
 import dev.ensembled.reconciler.spec.yaml.YamlNode.Mapping;
@@ -31,6 +33,12 @@ public final class JavaOptionsRule implements SpecRule {
 
     /** The other words of the line, by the name of the option. */
     private static final Map<String, String> KNOWN = load();
+
+    private final JvmRule jvmRule;
+
+    public JavaOptionsRule(JvmOptions accepted) {
+        this.jvmRule = new JvmRule(accepted);
+    }
 
     private static Map<String, String> load() {
         Map<String, String> known = new HashMap<>();
@@ -69,6 +77,11 @@ public final class JavaOptionsRule implements SpecRule {
         }
     }
 
+    private boolean isAccepted(String correction, List<String> before) {
+        return jvmRule.objection(correction).isEmpty()
+                && objection(correction, before).isEmpty();
+    }
+
     private static boolean hasJava17(Mapping spec) {
         return spec.scalar("version")
                         .filter(version ->
@@ -79,7 +92,7 @@ public final class JavaOptionsRule implements SpecRule {
                         .isEmpty();
     }
 
-    private static Optional<String> objection(String option, List<String> before) {
+    private Optional<String> objection(String option, List<String> before) {
         Matcher parts = OPTION.matcher(option);
         if (!parts.matches()) {
             return Optional.empty();
@@ -87,15 +100,21 @@ public final class JavaOptionsRule implements SpecRule {
         String name = parts.group(2);
         String known = KNOWN.get(name);
         if (known == null) {
-            String meant = Suggestion.closest(name, KNOWN.keySet())
-                    .map(close -> "did you mean " + close + "?")
-                    .orElse("remove it");
-            return Optional.of("Java 17 does not know " + name + ", and would not start: " + meant);
+            String unknown = "Java 17 does not know " + name + ", and would not start: ";
+            return Optional.of(Suggestion.closest(name, KNOWN.keySet())
+                    .filter(close ->
+                            isAccepted("-XX:" + parts.group(1) + close + option.substring(parts.end(2)), before))
+                    .map(close -> unknown + "did you mean " + close + "?")
+                    .orElseGet(() -> Intent.explained(unknown + "remove it", option)));
         }
         boolean isSwitch = known.startsWith("switch");
         if (isSwitch == parts.group(1).isEmpty()) {
             String form = isSwitch ? "+" + name + " or -XX:-" + name : name + "=VALUE";
-            return Optional.of("must be written as -XX:" + form);
+            return Optional.of(
+                    isAccepted("-XX:" + (isSwitch ? "+" + name : name + "=1"), before)
+                            ? "must be written as -XX:" + form
+                            : "Java would not start with " + name + (isSwitch ? " without + or -" : " as a switch")
+                                    + ": remove it");
         }
         Optional<String> other = before.stream()
                 .filter(one -> !one.equals(option) && COLLECTOR.matcher(one).matches())

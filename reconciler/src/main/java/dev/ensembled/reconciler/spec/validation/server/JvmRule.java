@@ -3,6 +3,7 @@ package dev.ensembled.reconciler.spec.validation.server;
 import dev.ensembled.reconciler.spec.model.Bytes;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import dev.ensembled.reconciler.spec.validation.Findings;
+import dev.ensembled.reconciler.spec.validation.Intent;
 import dev.ensembled.reconciler.spec.validation.Policy.JvmOptions;
 import dev.ensembled.reconciler.spec.validation.SpecRule;
 import dev.ensembled.reconciler.spec.yaml.YamlNode;
@@ -45,7 +46,9 @@ public final class JvmRule implements SpecRule {
                     && option.kind() == ScalarKind.STRING
                     && OPTION.matcher(option.text()).matches()) {
                 String field = "spec.jvm.options[" + index + "]";
-                objection(option.text()).ifPresent(text -> findings.violation(option.location(), field, text));
+                objection(option.text())
+                        .ifPresent(text ->
+                                findings.violation(option.location(), field, Intent.explained(text, option.text())));
             }
         }
     }
@@ -66,7 +69,8 @@ public final class JvmRule implements SpecRule {
                         heap.location(), "spec.jvm.heap", "must be from 64Mi to 256Gi, not " + heap.text()));
     }
 
-    private Optional<String> objection(String option) {
+    /** Why an option is rejected; empty if it is accepted. */
+    Optional<String> objection(String option) {
         if (HEAP.matcher(option).matches()) {
             return Optional.of("the heap size is set by spec.jvm.heap: remove " + option);
         }
@@ -78,7 +82,7 @@ public final class JvmRule implements SpecRule {
             String key = option.substring(ZOOKEEPER_PROPERTY.length()).replaceFirst("=.*", "");
             Optional<String> owned = OwnedKeys.whyOwned(key);
             if (owned.isPresent()) {
-                return Optional.of("ensembled owns " + key + ": " + owned.get());
+                return Optional.of("ensembled owns " + key + ": " + owned.get() + ". Remove it");
             }
             if (VoteCountingRule.isVoteCountingKey(key)) {
                 return Optional.of("ZooKeeper does not read " + key + " from a system property: set it in spec.config");

@@ -3,7 +3,6 @@ package dev.ensembled.reconciler.spec.validation.server;
 import dev.ensembled.reconciler.spec.validation.Findings;
 import dev.ensembled.reconciler.spec.validation.Scalars;
 import dev.ensembled.reconciler.spec.validation.SpecRule;
-import dev.ensembled.reconciler.spec.yaml.YamlNode;
 import dev.ensembled.reconciler.spec.yaml.YamlNode.Mapping;
 import dev.ensembled.reconciler.spec.yaml.YamlNode.Scalar;
 import java.util.Arrays;
@@ -55,16 +54,18 @@ public final class RequiredLoginRule implements SpecRule {
 
     /** Where a login is required has to be in one place, to be checked. */
     private static void options(Mapping spec, Findings findings) {
-        List<YamlNode> options = spec.items("jvm", "options");
-        for (int index = 0; index < options.size(); index++) {
-            String field = "spec.jvm.options[" + index + "]";
-            if (options.get(index) instanceof Scalar option) {
-                Stream.of(SASL_ONLY, ENABLED, SCHEMES)
-                        .filter(key -> option.text().startsWith("-Dzookeeper." + key + "="))
-                        .forEach(key ->
-                                findings.violation(option.location(), field, "set " + key + " in spec.config instead"));
-            }
+        for (SystemProperty property : SystemProperty.of(spec)) {
+            property.key()
+                    .filter(key -> rejects(property))
+                    .map(key -> new Correction(key, property.value(), spec)
+                            .advice("set " + key + " in spec.config instead"))
+                    .ifPresent(advice -> findings.violation(property.location(), property.field(), advice));
         }
+    }
+
+    static boolean rejects(SystemProperty property) {
+        return Stream.of(SASL_ONLY, ENABLED, SCHEMES).anyMatch(property::sets)
+                && !property.value().isEmpty();
     }
 
     private static Optional<String> objection(Mapping spec, Scalar value) {

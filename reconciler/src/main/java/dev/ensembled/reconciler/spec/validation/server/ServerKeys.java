@@ -61,7 +61,7 @@ public final class ServerKeys {
     }
 
     /** All names that may occur in zoo.cfg. */
-    static SortedSet<String> names() {
+    public static SortedSet<String> names() {
         SortedSet<String> names = new TreeSet<>();
         KEYS.values().stream()
                 .filter(key -> key.where() == Where.FILE || key.where() == Where.PROPERTY)

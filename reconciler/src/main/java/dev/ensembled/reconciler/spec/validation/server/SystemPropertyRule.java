@@ -1,98 +1,139 @@
 package dev.ensembled.reconciler.spec.validation.server;
 
+import static dev.ensembled.reconciler.spec.validation.server.SystemProperty.PREFIX;
+
 import dev.ensembled.reconciler.spec.validation.Findings;
+import dev.ensembled.reconciler.spec.validation.Intent;
 import dev.ensembled.reconciler.spec.validation.SpecRule;
 import dev.ensembled.reconciler.spec.validation.server.ServerKeys.ServerKey;
 import dev.ensembled.reconciler.spec.validation.server.ServerKeys.Where;
-import dev.ensembled.reconciler.spec.yaml.YamlNode;
 import dev.ensembled.reconciler.spec.yaml.YamlNode.Mapping;
-import dev.ensembled.reconciler.spec.yaml.YamlNode.Scalar;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Refuses options such as {@code -Dzookeeper.snapCount=5} if no server reads them, or if zoo.cfg would override them.
- * Options that ensembled owns are refused by {@link JvmRule}.
+ * Checks options such as {@code -Dzookeeper.snapCount=5} like the keys of {@code config}, and rejects those that zoo.cfg would override.
+ * Some faults that are violations in {@code config} are notes here, because released versions accept such options. Options that ensembled owns are
+ * rejected by {@link JvmRule}.
  */
 public final class SystemPropertyRule implements SpecRule {
-    private static final Pattern OPTION = Pattern.compile("-D([^=]+)=?(.*)");
-    private static final String PREFIX = "zookeeper.";
-    private static final String LOG_LEVEL = "zookeeper.console.threshold";
+    private static final String LOG_LEVEL = "console.threshold";
     private static final Pattern LEVELS = Pattern.compile("(?i)TRACE|DEBUG|INFO|WARN|ERROR|OFF");
     private static final Set<String> ALWAYS_WRITTEN = Set.of("4lw.commands.whitelist", "admin.enableServer");
-    /** Properties that ZooKeeper reads with and without the prefix. */
-    private static final List<String> BOTH_WAYS = List.of(
-            "fsync.warningthresholdms", "leader.closeSocketAsync", "learner.asyncSending", "learner.closeSocketAsync");
+    private static final String UNREAD = "ZooKeeper does not read this property";
 
     @Override
     public void check(Mapping spec, Findings findings) {
-        List<YamlNode> options = spec.items("jvm", "options");
-        for (int index = 0; index < options.size(); index++) {
-            String field = "spec.jvm.options[" + index + "]";
-            if (options.get(index) instanceof Scalar option) {
-                Matcher property = OPTION.matcher(option.text());
-                if (property.matches() && property.group(1).equals("zookeeper.root.logger")) {
-                    findings.note(
-                            option.location(),
-                            field,
-                            "has no effect: set the level of the log with -D" + LOG_LEVEL + "=WARN");
-                } else if (property.matches() && property.group(1).equals(LOG_LEVEL)) {
-                    if (!LEVELS.matcher(property.group(2)).matches()) {
-                        findings.note(
-                                option.location(),
-                                field,
-                                "is not a level of the log, which becomes DEBUG: use TRACE, DEBUG, INFO, WARN or ERROR");
-                    }
-                } else if (property.matches()) {
-                    objection(property.group(1), property.group(2), spec)
-                            .ifPresent(text -> findings.violation(option.location(), field, text));
-                }
+        List<SystemProperty> properties = SystemProperty.of(spec);
+        for (int index = 0; index < properties.size(); index++) {
+            SystemProperty property = properties.get(index);
+            if (property.key().filter(SystemPropertyRule::isCheckedElsewhere).isPresent()
+                    || RequiredLoginRule.rejects(property)) {
+                continue;
             }
+            List<SystemProperty> later = properties.subList(index + 1, properties.size());
+            objection(property, spec)
+                    .ifPresentOrElse(
+                            text -> findings.violation(property.location(), property.field(), text),
+                            () -> overridden(property, later, spec)
+                                    .or(() -> warning(property, spec))
+                                    .ifPresent(text -> findings.note(property.location(), property.field(), text)));
         }
     }
 
-    private static Optional<String> objection(String name, String value, Mapping spec) {
+    /** The log configuration of the image reads {@code log.*}, which only the daemon's policy can allow. */
+    private static boolean isCheckedElsewhere(String key) {
+        return OwnedKeys.whyOwned(key).isPresent() || VoteCountingRule.isVoteCountingKey(key) || key.startsWith("log.");
+    }
+
+    private static Optional<String> objection(SystemProperty property, Mapping spec) {
+        String name = property.name();
         if (name.startsWith(PREFIX)) {
-            String key = name.substring(PREFIX.length());
-            return OwnedKeys.whyOwned(key).isPresent() || VoteCountingRule.isVoteCountingKey(key)
-                    ? Optional.empty()
-                    : prefixed(key, value, spec);
+            return prefixed(name.substring(PREFIX.length()), property.value(), spec);
         }
         Optional<ServerKey> known = ServerKeys.of(name);
         if (known.filter(key -> key.where() == Where.JVM).isPresent()) {
-            return known.get().kind().objection(value).map(text -> "the value of " + name + " " + text);
+            return known.get().kind().objection(property.value()).map(text -> "the value of " + name + " " + text);
         }
-        boolean unread = known.isPresent() && known.get().where() != Where.ELSEWHERE && !BOTH_WAYS.contains(name);
-        return unread || ServerKeys.ofHeading(name).isPresent()
-                ? Optional.of("the server does not read the system property " + name + ": set "
-                        + ServerKeys.ofHeading(name).orElse(name) + " in spec.config")
-                : Optional.empty();
+        return known.filter(
+                        key -> key.where() != Where.ELSEWHERE && property.key().isEmpty())
+                .map(ServerKey::name)
+                .or(() -> ServerKeys.ofHeading(name))
+                .map(key -> "the server does not read the system property " + name + ": "
+                        + new Correction(key, property.value(), spec).advice("set " + key + " in spec.config"));
     }
 
     private static Optional<String> prefixed(String key, String value, Mapping spec) {
         Optional<ServerKey> known = ServerKeys.of(key);
+        String unread = "the server does not read " + PREFIX + key + ": ";
         if (known.isEmpty()) {
-            return ServerKeys.ofHeading(key)
-                    .or(() -> OwnedKeys.suggestion(key))
-                    .map(meant -> "the server does not read " + PREFIX + key + ": did you mean " + meant
-                            + "? Set it in spec.config");
+            return Correction.meant(key).map(meant -> unread + didYouMean(meant, value, spec));
         }
+        Correction moved = new Correction(key, value, spec);
         if (known.get().where() == Where.JVM) {
-            return Optional.of("the server does not read " + PREFIX + key + ": use -D" + key + "=" + value);
+            return Optional.of(unread + "remove it, and add " + moved.asOption());
         }
         if (known.get().where() == Where.FILE || ALWAYS_WRITTEN.contains(key)) {
-            return Optional.of(
-                    "the server reads " + key + " from zoo.cfg, not from a system property: set it in spec.config");
+            return Optional.of("the server reads " + key + " from zoo.cfg, not from a system property: "
+                    + moved.advice("set it in spec.config"));
         }
-        if (spec.mapping("config")
-                .filter(config -> config.fields().containsKey(key))
-                .isPresent()) {
+        if (spec.find("config", key).isPresent()) {
             return Optional.of("spec.config also sets " + key + ", and takes precedence: remove one of the two");
         }
-        return OwnedKeys.tooNew(known.get(), spec)
-                .or(() -> known.get().kind().objection(value).map(text -> "the value of " + key + " " + text));
+        return OwnedKeys.tooNew(known.get(), spec).or(() -> known.get()
+                .kind()
+                .objection(value)
+                .map(text -> "the value of " + key + " "
+                        + KeyValues.objection(key, value).orElse(text)));
+    }
+
+    private static String didYouMean(String key, String value, Mapping spec) {
+        return new Correction(key, value, spec).advice("did you mean " + key + "? Set it in spec.config");
+    }
+
+    private static Optional<String> overridden(SystemProperty property, List<SystemProperty> later, Mapping spec) {
+        return later.stream()
+                .filter(other -> other.name().equals(property.name()))
+                .map(SystemProperty::field)
+                .findFirst()
+                .or(() -> property.key()
+                        .filter(key -> spec.find("config", key).isPresent() && !key.equals(LOG_LEVEL))
+                        .map(key -> "spec.config"))
+                .map(other -> other + " also sets " + property.name() + ": remove one of the two");
+    }
+
+    private static Optional<String> warning(SystemProperty property, Mapping spec) {
+        String value = property.value();
+        String key = property.key().orElse(property.name());
+        if (ServerKeys.of(key).filter(known -> known.where() == Where.ELSEWHERE).isPresent()) {
+            return Optional.of("is read by clients and tools only, not by servers: remove it");
+        }
+        if (property.key().isEmpty()) {
+            return Correction.meantProperty(key)
+                    .filter(meant -> !meant.equals(key))
+                    .map(meant -> UNREAD + ": " + didYouMean(meant, value, spec));
+        }
+        if (key.equals(LOG_LEVEL)) {
+            return LEVELS.matcher(value).matches()
+                    ? Optional.empty()
+                    : Optional.of(
+                            "is not a level of the log, which becomes DEBUG: use TRACE, DEBUG, INFO, WARN or ERROR");
+        }
+        if (!OwnedKeys.known(key)) {
+            return Optional.of(unknown(key, value, spec));
+        }
+        return new Correction(key, value, spec)
+                .rejection()
+                .map(text -> text.startsWith("must ") ? "the value of " + key + " " + text : text)
+                .or(() -> KeyValues.warning(key, value));
+    }
+
+    private static String unknown(String key, String value, Mapping spec) {
+        return Intent.of(key)
+                .map(advice -> UNREAD + ". " + advice)
+                .or(() -> Correction.meantProperty(key).map(meant -> UNREAD + ": " + didYouMean(meant, value, spec)))
+                .orElse(UNREAD + ": remove it, unless a plugin does");
     }
 }

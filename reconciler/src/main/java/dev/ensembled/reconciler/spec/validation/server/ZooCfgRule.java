@@ -1,6 +1,9 @@
 package dev.ensembled.reconciler.spec.validation.server;
 
+import static dev.ensembled.reconciler.spec.validation.server.SystemProperty.PREFIX;
+
 import dev.ensembled.reconciler.spec.validation.Findings;
+import dev.ensembled.reconciler.spec.validation.Intent;
 import dev.ensembled.reconciler.spec.validation.OwnedValues;
 import dev.ensembled.reconciler.spec.validation.Scalars;
 import dev.ensembled.reconciler.spec.validation.SpecRule;
@@ -11,7 +14,6 @@ import dev.ensembled.reconciler.spec.yaml.YamlNode.Scalar;
 import dev.ensembled.reconciler.spec.yaml.YamlNode.ScalarKind;
 import java.math.BigInteger;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -27,21 +29,6 @@ public final class ZooCfgRule implements SpecRule {
 
     private static final long DEFAULT_TICK_MILLIS = 2000;
     private static final Duration LONG_INIT_LIMIT = Duration.ofMinutes(5);
-    private static final String PREFIX = "zookeeper.";
-
-    /** The ranges in ZooKeeper's administrator's guide; a limit of 0 means no limit. */
-    private static final Map<String, Range> RANGES = Map.of(
-            "tickTime", new Range(100, 60_000, "milliseconds"),
-            "initLimit", new Range(1, 10_000, "ticks"),
-            "syncLimit", new Range(1, 10_000, "ticks"),
-            "maxClientCnxns", new Range(0, 1_000_000, "connections for each address"),
-            "autopurge.snapRetainCount", new Range(3, 1_000, "snapshots"),
-            "autopurge.purgeInterval", new Range(0, 8_760, "hours"),
-            "snapCount", new Range(2, 100_000_000, "transactions"),
-            "minSessionTimeout", new Range(1, Integer.MAX_VALUE, "milliseconds"),
-            "maxSessionTimeout", new Range(1, Integer.MAX_VALUE, "milliseconds"));
-
-    private record Range(long min, long max, String unit) {}
 
     @Override
     public void check(Mapping spec, Findings findings) {
@@ -64,18 +51,38 @@ public final class ZooCfgRule implements SpecRule {
             String accepted =
                     OwnedValues.of(key, spec).map(", or set it to "::concat).orElse("");
             findings.violation(field.key(), path, "ensembled owns this key: " + owned.get() + ". Remove it" + accepted);
-        } else if (key.startsWith(PREFIX)) {
-            findings.violation(
-                    field.key(),
-                    path,
-                    "must be " + key.substring(PREFIX.length()) + ": ZooKeeper adds the prefix " + PREFIX + " itself");
-        } else if (!KEY.matcher(key).matches()) {
+        } else if (!KEY.matcher(key).matches()
+                || !KEY.matcher(withoutPrefix(key)).matches()) {
             findings.violation(field.key(), path, "must consist of letters, digits, dots, dashes and underscores");
+        } else if (key.startsWith(PREFIX)) {
+            findings.violation(field.key(), path, prefixed(withoutPrefix(key), text(field), spec));
         } else if (ServerKeys.of(key).isPresent()) {
             read(ServerKeys.of(key).get(), field, spec, findings);
         } else if (!OwnedKeys.known(key)) {
-            unknown(key, field, findings);
+            unknown(key, field, spec, findings);
         }
+    }
+
+    private static String withoutPrefix(String key) {
+        return key.replaceFirst("^(zookeeper\\.)+", "");
+    }
+
+    private static String text(Field field) {
+        return field.value() instanceof Scalar value ? value.text() : "";
+    }
+
+    private static String prefixed(String name, String value, Mapping spec) {
+        boolean exact = OwnedKeys.known(name)
+                || ServerKeys.of(name).isPresent()
+                || OwnedKeys.whyOwned(name).isPresent();
+        Optional<String> meant =
+                exact ? Optional.of(name) : Correction.meant(name).or(() -> Correction.meantProperty(name));
+        if (meant.isEmpty() && Intent.of(name).isPresent()) {
+            return Intent.explained("has no effect in zoo.cfg: remove it", name);
+        }
+        String key = meant.orElse(name);
+        return new Correction(key, value, spec)
+                .advice("must be " + key + ": ZooKeeper adds the prefix " + PREFIX + " itself");
     }
 
     /** Checks a key that is read by some program: whether the server reads it, by way of zoo.cfg, in this version. */
@@ -84,31 +91,31 @@ public final class ZooCfgRule implements SpecRule {
                 switch (key.where()) {
                     case FILE, PROPERTY -> OwnedKeys.tooNew(key, spec);
                     case JVM ->
-                        Optional.of("is a system property that zoo.cfg does not set: remove it, and add -D"
-                                + key.name() + "=" + (field.value() instanceof Scalar value ? value.text() : "...")
-                                + " to spec.jvm.options");
+                        Optional.of("is a system property that zoo.cfg does not set: remove it, and add "
+                                + new Correction(key.name(), text(field), spec).asOption());
                     case ELSEWHERE -> Optional.of("is read by clients and tools only, not by servers: remove it");
                 };
         objection.ifPresent(text -> findings.violation(field.key(), "spec.config." + key.name(), text));
     }
 
-    private static void unknown(String key, Field field, Findings findings) {
+    private static void unknown(String key, Field field, Mapping spec, Findings findings) {
         String path = "spec.config." + key;
-        Optional<String> heading = ServerKeys.ofHeading(key);
-        if (heading.isPresent()) {
-            findings.violation(
-                    field.key(), path, "is a heading in the guide of ZooKeeper, not a key: use " + heading.get());
+        Optional<Correction> correction = Correction.meant(key).map(meant -> new Correction(meant, text(field), spec));
+        if (correction.isEmpty()) {
+            String note = Correction.meantProperty(key)
+                    .flatMap(meant -> new Correction(meant, text(field), spec).otherAdvice())
+                    .orElse("passed on as the system property " + PREFIX + key);
+            findings.note(field.key(), path, Intent.explained("unknown to ZooKeeper: " + note, key));
             return;
         }
-        Optional<String> suggestion = OwnedKeys.suggestion(key);
-        if (suggestion.isEmpty()) {
-            findings.note(field.key(), path, "unknown to ZooKeeper: passed on as the system property " + PREFIX + key);
-            return;
-        }
-        String owned = OwnedKeys.whyOwned(suggestion.get())
-                .map(reason -> " ensembled owns that key: " + reason)
-                .orElse("");
-        findings.violation(field.key(), path, "unknown key: did you mean " + suggestion.get() + "?" + owned);
+        String meant = correction.get().key();
+        findings.violation(
+                field.key(),
+                path,
+                ServerKeys.ofHeading(key).isPresent()
+                        ? "is a heading in the guide of ZooKeeper, not a key: "
+                                + correction.get().advice("use " + meant)
+                        : "unknown key: " + correction.get().advice("did you mean " + meant + "?"));
     }
 
     private static void value(String key, Field field, Findings findings) {
@@ -131,53 +138,21 @@ public final class ZooCfgRule implements SpecRule {
                     value.location(),
                     path,
                     "YAML parsers disagree on the value of " + text
-                            + Scalars.hint(value, kind(key).scalar()));
+                            + Scalars.hint(value, KeyValues.kind(key).scalar()));
         } else {
-            checkMeaning(key, path, value, findings);
+            KeyValues.objection(key, text).ifPresent(why -> findings.violation(value.location(), path, why));
+            KeyValues.warning(key, text).ifPresent(risk -> findings.note(value.location(), path, risk));
         }
-    }
-
-    private static void checkMeaning(String key, String path, Scalar value, Findings findings) {
-        Range range = RANGES.get(key);
-        if (range != null && !inside(range, value.text())) {
-            findings.violation(
-                    value.location(),
-                    path,
-                    "must be a whole number from %d to %d (%s)".formatted(range.min(), range.max(), range.unit()));
-        }
-        if (range == null) {
-            kind(key).objection(value.text()).ifPresent(text -> findings.violation(value.location(), path, text));
-        }
-        if (key.equals("extendedTypesEnabled") && value.text().equals("false")) {
-            findings.note(value.location(), path, "servers delete existing znodes with a time to live when they start");
-        }
-        if (key.equals("forceSync") && !value.text().equals("yes")) {
-            findings.note(value.location(), path, "acknowledged writes can be lost if several machines crash at once");
-        }
-    }
-
-    /** The kind of value of a key. The name after the prefix of an authentication provider is free. */
-    private static ValueKind kind(String key) {
-        ValueKind otherwise = key.startsWith("authProvider.") ? ValueKind.CLASS : ValueKind.TEXT;
-        return ServerKeys.of(key).map(ServerKey::kind).orElse(otherwise);
-    }
-
-    private static boolean inside(Range range, String text) {
-        if (!text.matches("[0-9]{1,10}")) {
-            return false;
-        }
-        long number = Long.parseLong(text);
-        return number >= range.min() && number <= range.max();
     }
 
     /** A follower gives up on a new leader that is slow to open its port, and the leader then waits for it until this limit. */
     private static void initLimit(Mapping config, Findings findings) {
         long tick = config.scalar("tickTime")
-                .filter(value -> inside(RANGES.get("tickTime"), value.text()))
+                .filter(value -> KeyValues.objection("tickTime", value.text()).isEmpty())
                 .map(value -> Long.parseLong(value.text()))
                 .orElse(DEFAULT_TICK_MILLIS);
         config.scalar("initLimit")
-                .filter(value -> inside(RANGES.get("initLimit"), value.text()))
+                .filter(value -> KeyValues.objection("initLimit", value.text()).isEmpty())
                 .ifPresent(value -> {
                     Duration limit = Duration.ofMillis(tick * Long.parseLong(value.text()));
                     if (limit.compareTo(LONG_INIT_LIMIT) > 0) {

@@ -1,0 +1,134 @@
+package dev.ensembled.reconciler.spec.validation;
+
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * A range of IP addresses in CIDR notation.
+ *
+ * @param bits the length of an address: 32 or 128
+ */
+record AddressRange(BigInteger address, int prefix, int bits) {
+    private static final int V4_BITS = 32;
+    private static final int V6_BITS = 128;
+    private static final int V6_GROUPS = 8;
+
+    /** With leading zeros, which API servers before 1.36 accept. */
+    private static final String OCTET = "0*(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])";
+
+    private static final Pattern IP_V4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}/([12]?[0-9]|3[0-2])");
+    private static final Pattern IP_V6 = Pattern.compile("(?=.*:)[0-9a-fA-F:.]+/([1-9]?[0-9]|1[01][0-9]|12[0-8])");
+    private static final Pattern LEADING_ZERO = Pattern.compile("(^|\\.)0[0-9]+[./]");
+    private static final Pattern ZERO_GROUPS = Pattern.compile("(^|:)0(:0)+(:|$)");
+    private static final String REJECTED = ", which Kubernetes 1.36 and later reject: write ";
+
+    static boolean isRange(String text) {
+        return IP_V4.matcher(text).matches() || IP_V6.matcher(text).matches();
+    }
+
+    static boolean hasLeadingZero(String text) {
+        return LEADING_ZERO.matcher(text).find();
+    }
+
+    /** The message for a text that is not accepted as a range, with the range that was meant if that is clear. */
+    static String expected(String text) {
+        return "must have ranges such as 192.0.2.0/24 or 2001:db8::/64"
+                + of(text).or(() -> of(text + "/" + (text.contains(":") ? V6_BITS : V4_BITS)))
+                        .map(range -> ": write " + range.network())
+                        .orElse("");
+    }
+
+    /** Why newer API servers reject a range that older ones accept; empty if all accept it. */
+    static Optional<String> warning(String text) {
+        return of(text).flatMap(range -> {
+            if (!range.equals(range.network())) {
+                return Optional.of("has bits set beyond the prefix length" + REJECTED + range.network()
+                        + " for the network, or " + new AddressRange(range.address, range.bits, range.bits)
+                        + " for the one address");
+            }
+            return hasLeadingZero(text) ? Optional.of("has leading zeros" + REJECTED + range) : Optional.empty();
+        });
+    }
+
+    /** Empty if the text is not a range, or has an IPv4 address within an IPv6 address. */
+    static Optional<AddressRange> of(String text) {
+        if (!isRange(text)) {
+            return Optional.empty();
+        }
+        String address = text.substring(0, text.indexOf('/'));
+        int prefix = Integer.parseInt(text.substring(address.length() + 1));
+        if (!address.contains(":")) {
+            return Optional.of(new AddressRange(number(List.of(address.split("\\.", -1)), 10, 8), prefix, V4_BITS));
+        }
+        return Optional.of(groups(address))
+                .filter(groups -> groups.size() == V6_GROUPS)
+                .filter(groups -> groups.stream().allMatch(group -> group.matches("\\p{XDigit}{1,4}")))
+                .map(groups -> new AddressRange(number(groups, 16, 16), prefix, V6_BITS));
+    }
+
+    /** The groups of an IPv6 address, with the zeros that {@code ::} stands for. */
+    private static List<String> groups(String address) {
+        String[] halves = address.split("::", 2);
+        List<String> groups = new ArrayList<>(split(halves[0]));
+        if (halves.length == 2) {
+            List<String> end = split(halves[1]);
+            groups.addAll(Collections.nCopies(Math.max(1, V6_GROUPS - groups.size() - end.size()), "0"));
+            groups.addAll(end);
+        }
+        return groups;
+    }
+
+    private static List<String> split(String groups) {
+        return groups.isEmpty() ? List.of() : List.of(groups.split(":", -1));
+    }
+
+    private static BigInteger number(List<String> parts, int radix, int width) {
+        return parts.stream()
+                .map(part -> BigInteger.valueOf(Integer.parseInt(part, radix)))
+                .reduce(BigInteger.ZERO, (high, low) -> high.shiftLeft(width).or(low));
+    }
+
+    /** The same range without the bits beyond the prefix. */
+    AddressRange network() {
+        return new AddressRange(address.shiftRight(bits - prefix).shiftLeft(bits - prefix), prefix, bits);
+    }
+
+    boolean strictlyContains(AddressRange other) {
+        return other.prefix > prefix
+                && new AddressRange(other.address, prefix, other.bits).network().equals(network());
+    }
+
+    @Override
+    public String toString() {
+        if (bits == V4_BITS) {
+            return parts(8, 10, ".") + "/" + prefix;
+        }
+        String full = parts(16, 16, ":");
+        return ZERO_GROUPS
+                        .matcher(full)
+                        .results()
+                        .max(Comparator.comparingInt(AddressRange::zeros))
+                        .map(run -> full.substring(0, run.start()) + "::" + full.substring(run.end()))
+                        .orElse(full)
+                + "/" + prefix;
+    }
+
+    private static int zeros(MatchResult run) {
+        return run.group().replace(":", "").length();
+    }
+
+    private String parts(int width, int radix, String separator) {
+        return IntStream.rangeClosed(1, bits / width)
+                .map(index -> address.shiftRight(bits - index * width).intValue() & ((1 << width) - 1))
+                .mapToObj(part -> Integer.toString(part, radix))
+                .collect(Collectors.joining(separator));
+    }
+}

@@ -1,0 +1,39 @@
+package dev.ensembled.reconciler.spec.validation;
+
+import dev.ensembled.reconciler.spec.yaml.YamlNode.Mapping;
+import java.util.regex.Pattern;
+
+/**
+ * Notes an image of another vendor, since ensembled starts servers with the scripts of the official image. The name in a private registry says
+ * nothing about the content, unless it includes the vendor.
+ */
+public final class ImageRule implements SpecRule {
+    private static final Pattern OFFICIAL =
+            Pattern.compile("((index\\.|registry-1\\.)?docker\\.io/|(.*/)?(library|amd64|arm64v8)/)?zookeeper");
+    /** Docker Hub, whose names need no registry, and other registries where vendors publish. */
+    private static final Pattern PUBLIC = Pattern.compile(
+            "(?!localhost/)[^.:/]+/.*|([a-z0-9-]+\\.)?"
+                    + "(docker\\.io|quay\\.io|ghcr\\.io|k8s\\.io|k8s\\.gcr\\.io|ecr\\.aws|cgr\\.dev|redhat\\.io|microsoft\\.com)/.*");
+
+    private static final Pattern VENDOR = Pattern.compile("bitnami|confluent|cp-zookeeper|pravega|strimzi|stackable"
+            + "|wurstmeister|debezium|chainguard|pulsar|k8szk|kubernetes-zookeeper");
+
+    @Override
+    public void check(Mapping spec, Findings findings) {
+        spec.string("image")
+                .filter(image ->
+                        isOfOtherVendor(image.text().replaceFirst("@.*", "").replaceFirst(":[^:/]*$", "")))
+                .ifPresent(
+                        image -> findings.note(
+                                image.location(),
+                                "spec.image",
+                                "is not the official image, and servers start only if it has the same layout"
+                                        + " (docs/spec.md#image): remove spec.image, unless it is built from the official one"));
+    }
+
+    private static boolean isOfOtherVendor(String repository) {
+        return !OFFICIAL.matcher(repository).matches()
+                && (PUBLIC.matcher(repository).matches()
+                        || VENDOR.matcher(repository).find());
+    }
+}

@@ -1,0 +1,58 @@
+package dev.ensembled.reconciler.spec.validation;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * What users are after with settings from tutorials, charts and other images, and how a spec says it. Applies only to JVM options, keys and
+ * environment variables that are rejected or have no effect.
+ */
+public final class Intent {
+    private static final int MAX_LENGTH = 300;
+
+    private record Purpose(Pattern words, String advice) {
+        Purpose(String words, String advice) {
+            this(Pattern.compile(words, Pattern.CASE_INSENSITIVE), advice);
+        }
+    }
+
+    private static final List<Purpose> PURPOSES = List.of(
+            new Purpose(
+                    "jmx|jolokia|prometheus|com\\.sun\\.management|java\\.rmi\\.server|ManagementServer",
+                    "For metrics, set metrics: {} in the spec (docs/monitoring.md)"),
+            new Purpose(
+                    "require_?Client_?(Auth|Sasl)|require_?Sasl|sasl[._]?required|enable_?(client_?)?auth|allow_?anonymous"
+                            + "|server_(users|passwords)",
+                    "To require a login, set credentials: {users: true} and config: {sessionRequireClientSASLAuth: true}"
+                            + " in the spec (docs/users.md)"),
+            new Purpose(
+                    "log4j|logback|root[._]logger|log[._]?level|(log|console)\\.threshold",
+                    "For the log level, add -Dzookeeper.console.threshold=WARN to spec.jvm.options"),
+            new Purpose(
+                    "^-XX:[+-]?(PrintGC|PrintTenuring|PrintHeapAtGC|\\w*GCLogFile)|^-Xloggc|^-Xlog:gc",
+                    "For a GC log, add -Xlog:gc*:file=/logs/gc.log:time:filecount=5,filesize=10M to spec.jvm.options"),
+            new Purpose(
+                    "javax\\.net\\.ssl|^ZOO\\w*_(TLS|SSL)_",
+                    "For TLS, set tls: {client: {}, quorum: true} in the spec (docs/tls.md)"),
+            new Purpose("_HEAP", "For the heap size, set spec.jvm.heap"),
+            new Purpose(
+                    "^ZOO\\w*_(SERVERS|MY_ID|SERVER_ID)$", "For the membership, set spec.voters and spec.observers"),
+            new Purpose("OnOutOfMemoryError=", "A server that runs out of heap already exits, and is restarted"));
+
+    private Intent() {}
+
+    /** One sentence of advice; empty if the setting does not show its purpose. */
+    public static Optional<String> of(String setting) {
+        String start = setting.substring(0, Math.min(setting.length(), MAX_LENGTH));
+        return PURPOSES.stream()
+                .filter(purpose -> purpose.words().matcher(start).find())
+                .map(Purpose::advice)
+                .findFirst();
+    }
+
+    /** The message about a setting, followed by the advice if there is any. */
+    public static String explained(String message, String setting) {
+        return message + of(setting).map(". "::concat).orElse("");
+    }
+}

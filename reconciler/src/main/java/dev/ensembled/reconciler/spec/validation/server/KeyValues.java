@@ -1,0 +1,53 @@
+package dev.ensembled.reconciler.spec.validation.server;
+
+import dev.ensembled.reconciler.spec.validation.server.ServerKeys.ServerKey;
+import java.util.Map;
+import java.util.Optional;
+
+/** The values that a key of ZooKeeper accepts, whether {@code config} or a JVM option sets it. */
+final class KeyValues {
+    /** The ranges in ZooKeeper's administrator's guide; a limit of 0 means no limit. */
+    private static final Map<String, Range> RANGES = Map.of(
+            "tickTime", new Range(100, 60_000, "milliseconds"),
+            "initLimit", new Range(1, 10_000, "ticks"),
+            "syncLimit", new Range(1, 10_000, "ticks"),
+            "maxClientCnxns", new Range(0, 1_000_000, "connections for each address"),
+            "autopurge.snapRetainCount", new Range(3, 1_000, "snapshots"),
+            "autopurge.purgeInterval", new Range(0, 8_760, "hours"),
+            "snapCount", new Range(2, 100_000_000, "transactions"),
+            "minSessionTimeout", new Range(1, Integer.MAX_VALUE, "milliseconds"),
+            "maxSessionTimeout", new Range(1, Integer.MAX_VALUE, "milliseconds"));
+
+    private record Range(long min, long max, String unit) {
+        Optional<String> objection(String value) {
+            return value.matches("[0-9]{1,10}") && Long.parseLong(value) >= min && Long.parseLong(value) <= max
+                    ? Optional.empty()
+                    : Optional.of("must be a whole number from %d to %d (%s)".formatted(min, max, unit));
+        }
+    }
+
+    private KeyValues() {}
+
+    /** What is wrong with a value; empty if it is valid. */
+    static Optional<String> objection(String key, String value) {
+        return RANGES.containsKey(key)
+                ? RANGES.get(key).objection(value)
+                : kind(key).objection(value);
+    }
+
+    /** The risk of a value; empty if it has none. */
+    static Optional<String> warning(String key, String value) {
+        if (key.equals("extendedTypesEnabled") && value.equals("false")) {
+            return Optional.of("servers delete existing znodes with a time to live when they start");
+        }
+        return key.equals("forceSync") && !value.equals("yes")
+                ? Optional.of("acknowledged writes can be lost if several machines crash at once")
+                : Optional.empty();
+    }
+
+    /** The kind of value of a key. The name after the prefix of an authentication provider is free. */
+    static ValueKind kind(String key) {
+        ValueKind otherwise = key.startsWith("authProvider.") ? ValueKind.CLASS : ValueKind.TEXT;
+        return ServerKeys.of(key).map(ServerKey::kind).orElse(otherwise);
+    }
+}

@@ -1,0 +1,54 @@
+package dev.ensembled.reconciler.spec.validation.server;
+
+import dev.ensembled.reconciler.spec.yaml.Location;
+import dev.ensembled.reconciler.spec.yaml.YamlNode;
+import dev.ensembled.reconciler.spec.yaml.YamlNode.Mapping;
+import dev.ensembled.reconciler.spec.yaml.YamlNode.Scalar;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * An option {@code -Dname=value} of {@code jvm.options}.
+ *
+ * @param field the path of the option in the file
+ */
+record SystemProperty(String name, String value, Location location, String field) {
+    static final String PREFIX = "zookeeper.";
+
+    private static final Pattern OPTION = Pattern.compile("-D([^=]+)=?(.*)");
+    /** The schema rejects more options. */
+    private static final int MAX_OPTIONS = 64;
+    /** Properties that ZooKeeper reads with and without the prefix. */
+    private static final Set<String> BOTH_WAYS = Set.of(
+            "fsync.warningthresholdms", "leader.closeSocketAsync", "learner.asyncSending", "learner.closeSocketAsync");
+
+    static List<SystemProperty> of(Mapping spec) {
+        List<YamlNode> options = spec.items("jvm", "options");
+        List<SystemProperty> properties = new ArrayList<>();
+        for (int index = 0; index < Math.min(options.size(), MAX_OPTIONS); index++) {
+            if (options.get(index) instanceof Scalar option) {
+                Matcher parts = OPTION.matcher(option.text());
+                if (parts.matches()) {
+                    properties.add(new SystemProperty(
+                            parts.group(1), parts.group(2), option.location(), "spec.jvm.options[" + index + "]"));
+                }
+            }
+        }
+        return properties;
+    }
+
+    /** The key of {@code config} that sets the same property; empty if there is none. */
+    Optional<String> key() {
+        return name.startsWith(PREFIX)
+                ? Optional.of(name.substring(PREFIX.length()))
+                : Optional.of(name).filter(BOTH_WAYS::contains);
+    }
+
+    boolean sets(String key) {
+        return key().filter(key::equals).isPresent();
+    }
+}

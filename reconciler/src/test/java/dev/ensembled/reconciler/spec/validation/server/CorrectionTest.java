@@ -1,0 +1,134 @@
+package dev.ensembled.reconciler.spec.validation.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ensembled.reconciler.spec.Specs;
+import dev.ensembled.reconciler.spec.validation.Violation;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Writes every key and JVM option wrongly, follows the advice as a user would, and expects a valid spec. */
+class CorrectionTest {
+    private static final Pattern TO_OPTION = Pattern.compile("(?:add|use) (-D\\S+)");
+    private static final Pattern TO_CONFIG =
+            Pattern.compile("(?:did you mean|must be|not a key: use|set(?= \\S+ in spec.config)|reads) ([\\w.-]+)");
+    /** The advice says that the value has to change, or what else it requires. */
+    private static final Pattern ABOUT_VALUE = Pattern.compile("Its value must|But then|^the value of|^must be [^:]+$");
+
+    private static final Pattern MEANT = Pattern.compile("did you mean (\\w+)\\?");
+    private static final List<String> OWNED =
+            List.of("skipACL", "dataDir", "clientPort", "reconfigEnabled", "ssl.keyStore.location", "server.1");
+
+    private static List<String> rejections(String version, String lines) {
+        return Specs.read(Specs.with(lines).replace("3.9.5", version)).violations().stream()
+                .map(Violation::message)
+                .toList();
+    }
+
+    private static String config(String key, String value) {
+        return "config: {" + key + ": '" + value + "'}";
+    }
+
+    private static String option(String option) {
+        return "jvm: {options: ['" + option + "']}";
+    }
+
+    private static String typo(String name) {
+        return name + name.charAt(name.length() - 1);
+    }
+
+    private static Stream<String> spellings(String key, String value) {
+        return Stream.of(
+                config(key, value),
+                config(typo(key), value),
+                config("zookeeper." + key, value),
+                config("zookeeper." + typo(key), value),
+                option("-D" + key + "=" + value),
+                option("-Dzookeeper." + key + "=" + value),
+                option("-Dzookeeper." + typo(key) + "=" + value));
+    }
+
+    /** The lines that the advice leads to; empty if it says to remove the setting or to change its value. */
+    private static Optional<String> followed(String advice, String value) {
+        Matcher toOption = TO_OPTION.matcher(advice);
+        Matcher toConfig = TO_CONFIG.matcher(advice);
+        if (ABOUT_VALUE.matcher(advice).find()) {
+            return Optional.empty();
+        }
+        if (toOption.find()) {
+            return Optional.of(option(toOption.group(1)));
+        }
+        return toConfig.find() && !advice.matches("(?i).*remove it.*")
+                ? Optional.of(config(toConfig.group(1), value))
+                : Optional.empty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3.9.5, 1", "3.8.6, true"})
+    void correctionOfAKeyIsValid(String version, String value) {
+        List<String> keys = Stream.of(
+                        ServerKeys.all().keySet(), ServerKeys.headings().keySet(), OWNED)
+                .<String>flatMap(names -> names.stream())
+                .toList();
+        List<String> rejected = new ArrayList<>();
+        int followed = 0;
+        for (String written :
+                keys.stream().flatMap(key -> spellings(key, value)).toList()) {
+            for (String advice : rejections(version, written)) {
+                Optional<String> corrected = followed(advice, value);
+                if (corrected.isPresent()) {
+                    followed++;
+                    rejections(version, corrected.get())
+                            .forEach(next -> rejected.add(written + " -> " + advice + " -> " + next));
+                }
+            }
+        }
+
+        assertThat(rejected).isEmpty();
+        assertThat(followed).isGreaterThan(200);
+    }
+
+    @Test
+    void correctionOfAJavaOptionIsValid() throws IOException {
+        List<String> rejected = new ArrayList<>();
+        int followed = 0;
+        for (String[] words : javaOptions()) {
+            String form = words[0].equals("switch") ? "-XX:+%s" : "-XX:%s=1";
+            Matcher meant = MEANT.matcher(
+                    rejections("3.9.5", option(form.formatted(typo(words[1])))).toString());
+            if (meant.find()) {
+                followed++;
+                rejected.addAll(rejections("3.9.5", option(form.formatted(meant.group(1)))));
+            }
+            String otherForm = words[0].equals("switch") ? "-XX:%s=1" : "-XX:+%s";
+            if (rejections("3.9.5", option(otherForm.formatted(words[1])))
+                    .toString()
+                    .contains("must be written as")) {
+                rejected.addAll(rejections("3.9.5", option(form.formatted(words[1]))));
+            }
+        }
+
+        assertThat(rejected).isEmpty();
+        assertThat(followed).isGreaterThan(300);
+    }
+
+    private static List<String[]> javaOptions() throws IOException {
+        try (InputStream in = JavaOptionsRule.class.getResourceAsStream("java-17-options.txt")) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                    .map(line -> line.split(" ", -1))
+                    .toList();
+        }
+    }
+}
