@@ -36,7 +36,7 @@ record StrandedPod(KubernetesClient client, String namespace, String name) {
         } catch (KubernetesClientException e) {
             throw new TargetException(
                     "cannot give pod " + name + " new PVCs: " + new ApiFailure(e).message()
-                            + ". The restore waits for that: run this command again, or the kubectl command in the status, as a user who may"
+                            + ". The restore waits for that: run this command again, or the command in the status, as a user who may"
                             + " patch PersistentVolumes and delete PVCs and pods",
                     e);
         }

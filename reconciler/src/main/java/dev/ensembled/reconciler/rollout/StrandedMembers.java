@@ -7,6 +7,7 @@ import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Topology.LostNode;
 import dev.ensembled.reconciler.observed.Volume;
 import dev.ensembled.reconciler.spec.model.Recovery;
+import dev.ensembled.reconciler.spec.model.Requests;
 import dev.ensembled.reconciler.spec.model.RestoreSpec;
 import java.util.List;
 import java.util.Optional;
@@ -129,7 +130,8 @@ public final class StrandedMembers {
     }
 
     private static String release(Situation situation, List<String> claims, List<String> pods) {
-        return "kubectl patch pv $(kubectl -n " + situation.desired().id().namespace() + " get pvc "
+        return "kubectl patch pv --field-manager=" + Requests.FIELD_MANAGER + " $(kubectl -n "
+                + situation.desired().id().namespace() + " get pvc "
                 + String.join(" ", claims)
                 + " --no-headers -o custom-columns=:spec.volumeName) -p '{\"spec\":{\"persistentVolumeReclaimPolicy\":\"Retain\"}}' && "
                 + LostVolumes.deletion(situation, claims, pods);
