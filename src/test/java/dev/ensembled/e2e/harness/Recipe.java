@@ -6,14 +6,19 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** A section of docs/clients.md, so that a scenario configures an application as the manual says. */
+/** A section of the manual, so that a scenario configures an application or types a command as the manual says. */
 public record Recipe(String text) {
     private static final YAMLMapper YAML = new YAMLMapper();
 
     public static Recipe of(String heading) throws IOException {
-        String page = Files.readString(TestCluster.root().resolve("docs/clients.md"));
+        return of("clients.md", heading);
+    }
+
+    public static Recipe of(String file, String heading) throws IOException {
+        String page = Files.readString(TestCluster.root().resolve("docs").resolve(file));
         return new Recipe(page.split("\n## " + heading + "\n", -1)[1].split("\n## ", -1)[0]);
     }
 
@@ -25,6 +30,18 @@ public record Recipe(String text) {
                 .findFirst()
                 .orElseThrow()
                 .group(1);
+    }
+
+    /** The indented block of commands that contains this text, for the ensemble kafka-zk in this namespace. */
+    public String commands(String part, String namespace) {
+        return Pattern.compile("(?m)(?<=^\n)(^ {4}.*\n)+")
+                .matcher(text)
+                .results()
+                .map(MatchResult::group)
+                .filter(block -> block.contains(part))
+                .findFirst()
+                .orElseThrow()
+                .replace("-n zookeeper", "-n " + namespace);
     }
 
     /** An ensemble of three voters with the name and the fields of the recipe. */
