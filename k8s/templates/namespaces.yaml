@@ -29,8 +29,9 @@
 {{- include "ensembled.object" (dict "object" $role "namespace" $namespace) }}
 {{- $binding := $.Files.Get "rights/role-binding.yaml" | fromYaml }}
 {{- include "ensembled.object" (dict "object" $binding "namespace" $namespace "of" $.Release) }}
-{{- /* The daemon does not outlive its own namespace, so it could not release the RoleBinding there. */}}
-{{- if ne $namespace $.Release.Namespace }}
+{{- /* The daemon does not outlive its own namespace, so it could not release the RoleBinding there.
+  A release without cluster-wide objects may be installed by someone who cannot bind a ClusterRole. */}}
+{{- if and (ne $namespace $.Release.Namespace) (or $.Values.definition $.Values.readNodes) }}
 {{- $finalizer := $.Files.Get "rights/finalizer-binding/role-binding.yaml" | fromYaml }}
 {{- include "ensembled.object" (dict "object" $finalizer "namespace" $namespace "of" $.Release) }}
 {{- end }}

@@ -60,6 +60,10 @@ class NamespaceDeletionIT {
     @AfterEach
     void close() throws IOException {
         try (client) {
+            client.rbac()
+                    .clusterRoleBindings()
+                    .withName("ensembled-node-reader-" + home)
+                    .delete();
             for (String namespace : List.of(home, preview, other)) {
                 client.namespaces().withName(namespace).delete();
                 TestCluster.shell(documentedCommand(namespace) + " || true");
@@ -158,7 +162,7 @@ class NamespaceDeletionIT {
                         "ensembled",
                         TestCluster.root().resolve("k8s").toString())
                 .and("--namespace", home, "--create-namespace", "--wait", "--force-conflicts")
-                .and("--set=definition=false,readNodes=false")
+                .and("--set=definition=false")
                 .and("--set=image.repository=" + TestCluster.image().substring(0, colon))
                 .and("--set=image.tag=" + TestCluster.image().substring(colon + 1))
                 .and(values)
