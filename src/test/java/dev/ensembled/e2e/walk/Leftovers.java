@@ -54,6 +54,12 @@ record Leftovers(Stage stage, String ensemble, WalkSpec spec) {
                 .forEach(claim -> stage.client().resource(claim).delete());
     }
 
+    /** As docs/nodes.md asks of a user who has removed a server while the ensemble had no quorum. */
+    void deleteVolumesOfRemovedServers() {
+        claims().filter(claim -> Integer.parseInt(name(claim).replaceFirst(".*-", "")) >= spec.servers())
+                .forEach(claim -> stage.client().resource(claim).delete());
+    }
+
     private Stream<PersistentVolumeClaim> claims() {
         return stage.client().persistentVolumeClaims().inNamespace(stage.namespace()).list().getItems().stream()
                 .filter(claim -> name(claim).matches("[a-z]+-" + ensemble + "-[0-9]+"));

@@ -293,16 +293,21 @@ final class Subject implements AutoCloseable {
 
     /** Returns what is wrong after a round: lost writes, a shared lock, a pause that the fault does not explain, or leftover objects. */
     List<String> check(Instant start, Move move, Strike strike) {
+        // The writes that are forgotten after a recovery would look like one long pause.
+        boolean wasRestored = rolledBackTo.isPresent();
         rolledBackTo.ifPresent(clients::forgetWritesSince);
         rolledBackTo = Optional.empty();
         List<String> found = new ArrayList<>(clients.inconsistencies(ensemble));
-        if (!move.change().isRequestedOutage()) {
+        if (!move.change().isRequestedOutage() && !wasRestored) {
             found.addAll(clients.pausesSince(start, (from, to) -> strike.explains(this, from, to)));
             journal.add(name() + ": longest pause " + Figures.seconds(clients.longestPauseSince(start)) + "; member "
                     + ensemble.status("leader") + " leads");
         }
         Leftovers leftovers = new Leftovers(stage, name(), spec);
         leftovers.deleteEmptiedLogVolumes();
+        if (wasRestored) {
+            leftovers.deleteVolumesOfRemovedServers();
+        }
         try {
             await().atMost(Duration.ofMinutes(2))
                     .pollInterval(Duration.ofMillis(500))
