@@ -18,8 +18,10 @@ import dev.ensembled.reconciler.spec.model.RollbackRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -153,7 +155,7 @@ class LocalDisksIT {
             awaitPlacement("SingleNode");
         });
 
-        awaitPlacement("Spread");
+        spreadAfterARestore();
         requireRetained(lost);
     }
 
@@ -178,7 +180,7 @@ class LocalDisksIT {
             awaitPlacement("SingleNode");
         });
 
-        awaitPlacement("Spread");
+        spreadAfterARestore();
 
         requireRetained(lost);
     }
@@ -212,6 +214,22 @@ class LocalDisksIT {
         TestCluster.kubectl(
                         "-n", STAGE.namespace(), "annotate", "--overwrite", "zke", "solr", "ensembled.dev/" + request)
                 .run();
+    }
+
+    /** A leader is never moved. If a member on a new volume leads, the condition advises the user to move the survivor instead. */
+    private static void spreadAfterARestore() {
+        Set<String> followed = new HashSet<>();
+        await("the voters are spread")
+                .atMost(LONG_ENOUGH)
+                .pollInterval(Duration.ofMillis(500))
+                .until(() -> {
+                    new Advice(ensemble.message("FaultTolerant"))
+                            .newVolumes()
+                            .filter(followed::add)
+                            .ifPresent(TestCluster::shell);
+                    return ensemble.reason("FaultTolerant").equals("Spread");
+                });
+        awaitPlacement("Spread");
     }
 
     private static Advice awaitLossOfTheQuorum() {
