@@ -220,6 +220,11 @@ public record Observed(
         return leaders.size() == 1 ? Optional.of(leaders.get(0)) : Optional.empty();
     }
 
+    /** The volumes of one member. */
+    public List<Volume> volumesOf(int member) {
+        return volumes.stream().filter(volume -> volume.member() == member).toList();
+    }
+
     /** Ids of the members that have an instance. */
     public Set<Integer> instances() {
         return members.stream()

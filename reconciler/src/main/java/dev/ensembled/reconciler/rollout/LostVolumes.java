@@ -62,7 +62,7 @@ record LostVolumes(Situation situation, Member member, Instance instance) {
     }
 
     private Stream<Volume> volumes() {
-        return situation.observed().volumes().stream().filter(volume -> volume.member() == member.id());
+        return situation.observed().volumesOf(member.id()).stream();
     }
 
     /** A claim without a volume holds no data, and stays. */

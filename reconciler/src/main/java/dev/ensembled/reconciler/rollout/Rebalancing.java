@@ -151,8 +151,7 @@ public final class Rebalancing {
     }
 
     private List<String> claims(Member member) {
-        return situation.observed().volumes().stream()
-                .filter(volume -> volume.member() == member.id())
+        return situation.observed().volumesOf(member.id()).stream()
                 .map(Volume::claim)
                 .toList();
     }

@@ -111,8 +111,8 @@ public final class StrandedMembers {
                 .collect(joining("; "));
         Recovery recovery = situation.observed().status().memory().recovering();
         boolean isSource = recovery != null
-                && situation.observed().volumes().stream()
-                        .anyMatch(volume -> volume.member() == recovery.source() && lost.containsKey(volume.claim()));
+                && situation.observed().volumesOf(recovery.source()).stream()
+                        .anyMatch(volume -> lost.containsKey(volume.claim()));
         if (isSource) {
             return Optional.of(
                     new Decision.Stalled(
@@ -147,9 +147,7 @@ public final class StrandedMembers {
 
     /** A member whose PVCs were just replaced finds its blank disk only when it gets a node. */
     private boolean awaitsNewVolumes(Member member) {
-        List<Volume> volumes = situation.observed().volumes().stream()
-                .filter(volume -> volume.member() == member.id())
-                .toList();
+        List<Volume> volumes = situation.observed().volumesOf(member.id());
         return !volumes.isEmpty() && volumes.stream().allMatch(volume -> volume.capacityBytes() == 0);
     }
 
