@@ -263,17 +263,41 @@ public final class ReconcileCycle {
         Attempt attempt = new Attempt(act.step(), act.reason(), outcome, began, clock.instant());
         rejected.tried(accepted, attempt);
         Observed after = observed.withRejections(rejections(accepted));
+        return afterRepeatedTest(accepted, desired, after, attempt)
+                .orElseGet(() -> report(announced, desired, after, act, attempt));
+    }
+
+    /**
+     * Reports what follows a sanity test that was repeated after an election and passed, unless that is a step. The test itself is not
+     * reported: it is no rollout, so a Ready ensemble stays Ready, and a closed gate stays closed.
+     */
+    private Optional<Result> afterRepeatedTest(
+            StoredEnsemble accepted, Desired desired, Observed observed, Attempt attempt) {
+        if (!attempt.outcome().isApplied() || !attempt.step().repeatsTestIn(observed.status())) {
+            return Optional.empty();
+        }
+        Observed proven = observed.withStatus(attempt.step().recordIn(observed.status(), observed));
+        Decision next = decide(accepted, desired, proven, attempt.began());
+        if (next.act().isPresent()) {
+            return Optional.empty();
+        }
+        EnsembleStatus status = reporter.report(accepted, proven.status(), desired, proven, next);
+        return Optional.of(new Result(accepted.with(status), next, Optional.empty(), proven, History.EMPTY));
+    }
+
+    private Result report(StoredEnsemble accepted, Desired desired, Observed after, Decision.Act act, Attempt attempt) {
+        Outcome outcome = attempt.outcome();
         Optional<Decision> instead =
                 outcome.rejection().map(rejection -> decide(accepted, desired, after, attempt.ended()));
         if (instead.filter(Decision::isDone).isPresent()) {
             // The spec does not need the rejected step, so no rollout has begun.
-            EnsembleStatus ready = reporter.report(announced, desired, after, instead.get());
+            EnsembleStatus ready = reporter.report(accepted, desired, after, instead.get());
             return new Result(accepted.with(ready), instead.get(), Optional.of(attempt), after, History.EMPTY);
         }
         // A rejection must not hide what else the ensemble waits for, such as a member that is down.
         EnsembleStatus status = instead.filter(next -> next.closedGate().isPresent())
-                .map(next -> reporter.report(announced, desired, after, next))
-                .orElseGet(() -> reporter.report(announced, desired, after, act, outcome));
+                .map(next -> reporter.report(accepted, desired, after, next))
+                .orElseGet(() -> reporter.report(accepted, desired, after, act, outcome));
         return new Result(accepted.with(status), act, Optional.of(attempt), after, History.EMPTY);
     }
 

@@ -51,7 +51,12 @@ final class Reporter {
 
     /** Reports a decision without a step. */
     EnsembleStatus report(StoredEnsemble accepted, Desired desired, Observed observed, Decision decision) {
-        EnsembleStatus before = lastReported(accepted);
+        return report(accepted, lastReported(accepted), desired, observed, decision);
+    }
+
+    /** Reports a decision without a step, based on a status that may have more than the last reported one. */
+    EnsembleStatus report(
+            StoredEnsemble accepted, EnsembleStatus before, Desired desired, Observed observed, Decision decision) {
         EnsembleStatus status = status(accepted, before, desired, observed, decision);
         write(accepted, status, false);
         Events.ofDecision(before, decision).forEach(event -> store.publish(accepted.id(), event));

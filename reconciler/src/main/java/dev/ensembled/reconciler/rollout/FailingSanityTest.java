@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * asks clients for credentials which ensembled does not have.
  *
  * <ol>
- *   <li>The test is tried again. The status has the time since which it has failed for exactly these instances.
+ *   <li>The test is tried again. The status has the time since which it has failed for exactly these instances, across elections.
  *   <li>After {@code progressDeadline} the ensemble stalls at the gate of the test, which is still tried again
  *       (docs/invariants.md, rule 6).
  *   <li>A member of a revision that never passed the test with all members is a suspect. If another revision is wanted,
@@ -38,6 +38,8 @@ import java.util.stream.Stream;
  *       fails through that suspect itself and the leader, through which all writes go, is not at the wanted revision
  *       either. If the status does not have the last revision that passed, a quorum at the wanted revision counts as
  *       tested.
+ *   <li>If the same instances passed the test before an election, only the leader has changed. No template is withdrawn then, and there
+ *       are suspects only if the leader's revision is untested.
  * </ol>
  */
 public final class FailingSanityTest {
@@ -50,7 +52,9 @@ public final class FailingSanityTest {
     public static FailedSanityTest recordFailure(
             EnsembleStatus before, String fingerprint, int member, boolean refused, Instant now) {
         FailedSanityTest last = before.memory().failedSanityTest();
-        boolean same = last != null && fingerprint.equals(last.fingerprint()) && last.since() != null;
+        boolean same = last != null
+                && Fingerprint.parse(fingerprint).hasSameServers(Fingerprint.parse(last.fingerprint()))
+                && last.since() != null;
         return new FailedSanityTest(
                 fingerprint,
                 same ? last.since() : now.truncatedTo(ChronoUnit.SECONDS).toString(),
@@ -100,6 +104,23 @@ public final class FailingSanityTest {
         return text + gate.closedGate().map(name -> name + ", " + gate.reason()).orElse("");
     }
 
+    /** Whether the servers with which the last test failed had passed it before an election. */
+    static boolean passedBefore(Situation situation) {
+        FailedSanityTest failed = situation.observed().status().memory().failedSanityTest();
+        return failed != null && passedBefore(situation, failed);
+    }
+
+    private static boolean passedBefore(Situation situation, FailedSanityTest failed) {
+        return situation.proof().hasSameServers(Fingerprint.parse(failed.fingerprint()));
+    }
+
+    /** Whether no revision explains the failure: each instance has passed the test, and the leader's revision has passed it as a leader. */
+    private static boolean clearsEveryRevision(Situation situation, FailedSanityTest failed) {
+        return passedBefore(situation, failed)
+                && situation.observed().leader().flatMap(Member::instance).stream()
+                        .allMatch(leader -> situation.isTested(leader.revision()));
+    }
+
     /** Whether the last test failed through this member, or through a former instance of it. */
     static boolean failsThrough(Situation situation, Member member) {
         FailedSanityTest failed = situation.observed().status().memory().failedSanityTest();
@@ -147,7 +168,7 @@ public final class FailingSanityTest {
     /** Returns the restart of a suspect; empty if there is none, or while a gate is closed for it. */
     static Optional<Decision> restartSuspect(Situation situation) {
         return Optional.ofNullable(situation.observed().status().memory().failedSanityTest())
-                .filter(failed -> situation.fingerprint().equals(failed.fingerprint()))
+                .filter(failed -> situation.fingerprint().hasSameServers(Fingerprint.parse(failed.fingerprint())))
                 .filter(failed ->
                         !situation.now().isBefore(Instant.parse(failed.since()).plus(MINIMUM_FAILURE)))
                 .flatMap(failed -> suspects(situation, failed).findFirst())
@@ -171,13 +192,14 @@ public final class FailingSanityTest {
         }
         String wanted = situation.observed().target().orElseThrow().id();
         String lastTested = situation.observed().status().memory().sanityTestedRevision();
+        boolean cleared = clearsEveryRevision(situation, failed);
         // This includes members that are being removed, since no member is removed before the test has passed.
         List<OutdatedMember> suspects = Plan.outdated(situation.desired(), situation.observed()).stream()
                 .filter(outdated -> situation.counted().contains(outdated.member()))
                 .filter(outdated -> outdated.member().serves())
                 .filter(outdated -> !outdated.instance().revision().equals(wanted))
-                .filter(outdated ->
-                        !outdated.instance().revision().equals(lastTested) || refusesTheNewPassword(outdated, failed))
+                .filter(outdated -> (!cleared && !outdated.instance().revision().equals(lastTested))
+                        || refusesTheNewPassword(outdated, failed))
                 .toList();
         List<OutdatedMember> failing = suspects.stream()
                 .filter(suspect -> Objects.equals(suspect.member().id(), failed.member()))

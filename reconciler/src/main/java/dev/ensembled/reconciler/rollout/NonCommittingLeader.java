@@ -181,10 +181,11 @@ final class NonCommittingLeader {
 
     /** The sanity test through the leader alone: it shows whether the membership commits writes, whichever members are unavailable. */
     static Decision test(Member leader) {
-        long version = leader.server().serving().orElseThrow().configVersion();
         return new Decision.Act(
                 new Step.RunSanityTest(
-                        leader.id(), leader.id(), "member-" + leader.id() + "/" + Long.toHexString(version)),
+                        leader.id(),
+                        leader.id(),
+                        Fingerprint.ofLeaderAlone(leader).toString()),
                 "no write has succeeded yet in the membership that member " + leader.id() + " committed");
     }
 

@@ -263,7 +263,7 @@ public final class Release {
     }
 
     private boolean failsSanityTest(Member member) {
-        return FailingSanityTest.keepsFailingThrough(situation, member);
+        return FailingSanityTest.keepsFailingThrough(situation, member) && !FailingSanityTest.passedBefore(situation);
     }
 
     /** A paused rollout replaces only instances that never started. */

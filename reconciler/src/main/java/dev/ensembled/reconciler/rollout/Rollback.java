@@ -94,7 +94,7 @@ final class Rollback {
             return Optional.of("the ensemble is stopped: remove spec.stopped first");
         }
         // A resource that was created again has no record of a sanity test.
-        if (!request.servers().equals(situation.observed().status().sanityTested())) {
+        if (!Fingerprint.parse(request.servers()).hasSameServers(situation.proof())) {
             return Optional.of(OTHER_SERVERS);
         }
         return obstacle(situation, request);
@@ -102,7 +102,7 @@ final class Rollback {
 
     /** Why the servers must not be stopped: they are others, one may never end, or they would not come back as they are (rule 14). */
     private static Optional<String> obstacle(Situation situation, RollbackRequest request) {
-        if (!request.servers().equals(situation.fingerprint())) {
+        if (!Fingerprint.parse(request.servers()).hasSameServers(situation.fingerprint())) {
             return Optional.of(OTHER_SERVERS);
         }
         Optional<Member> unhealthy = situation.counted().stream()

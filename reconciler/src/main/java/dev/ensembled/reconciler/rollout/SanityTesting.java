@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Tests that these instances serve, in this membership: by a write through one of them that is read back through
- * another.
+ * Tests that these instances serve, in this membership and under this leader: by a write through one of them that is read back through
+ * another. An election makes the test run again, also if the same member wins it, because whatever broke the quorum may also block writes.
  */
 final class SanityTesting {
 
     private SanityTesting() {}
 
     static Optional<Decision> next(Situation situation) {
-        if (situation.fingerprint().equals(situation.observed().status().sanityTested())) {
+        if (situation.fingerprint().equals(situation.proof())) {
             return Optional.empty();
         }
         return NonCommittingLeader.moveLeadership(situation)
@@ -53,10 +53,15 @@ final class SanityTesting {
         int writer = members.get(0).id();
         int reader = members.get(members.size() > 1 ? 1 : 0).id();
         return new Decision.Act(
-                new Step.RunSanityTest(writer, reader, situation.fingerprint()),
-                situation.reconfiguredSinceSanityTest()
-                        ? "this membership must pass a sanity test"
-                        : "these instances must pass a sanity test");
+                new Step.RunSanityTest(writer, reader, situation.fingerprint().toString()),
+                untested(situation) + " must pass a sanity test");
+    }
+
+    private static String untested(Situation situation) {
+        if (situation.proof().hasSameServers(situation.fingerprint())) {
+            return "this leader";
+        }
+        return situation.reconfiguredSinceSanityTest() ? "this membership" : "these instances";
     }
 
     private static Instant created(Member member) {

@@ -208,26 +208,33 @@ public record Situation(
                                 > leader.get().membership().voters().size() / 2);
     }
 
-    /** Identifies the current instances and the membership: it differs as soon as one of them is replaced. */
-    String fingerprint() {
+    /** Identifies the current instances, membership and epoch: it differs after each replacement, reconfiguration and election. */
+    Fingerprint fingerprint() {
+        // A follower's zxid keeps the previous epoch until the first write.
+        String epoch = observed.leader()
+                .flatMap(leader -> leader.server().serving())
+                .map(leader -> Long.toHexString(leader.zxid() >>> Integer.SIZE))
+                .orElse("");
         String version = membership()
                 .map(committed -> Long.toHexString(committed.version()))
                 .orElse("none");
-        return instancesFingerprint() + "/" + version;
+        return new Fingerprint(instancesFingerprint(), epoch, version);
+    }
+
+    /** What the last successful sanity test holds for. */
+    Fingerprint proof() {
+        return Fingerprint.parse(observed.status().sanityTested());
     }
 
     /** Whether the last sanity test passed with these instances, but in another membership. */
     boolean reconfiguredSinceSanityTest() {
-        String lastTested = observed.status().sanityTested();
-        return lastTested != null
-                && lastTested.startsWith(instancesFingerprint() + "/")
-                && !lastTested.equals(fingerprint());
+        Fingerprint current = fingerprint();
+        return proof().instances().equals(current.instances()) && !proof().hasSameServers(current);
     }
 
     /** Whether the last sanity test passed in this membership, with any instances. */
     boolean isSanityTested(Membership membership) {
-        String lastTested = observed.status().sanityTested();
-        return lastTested != null && lastTested.endsWith("/" + Long.toHexString(membership.version()));
+        return proof().hasConfigVersion(membership.version());
     }
 
     private String instancesFingerprint() {

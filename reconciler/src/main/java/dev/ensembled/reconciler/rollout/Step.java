@@ -70,6 +70,11 @@ public sealed interface Step {
         return status;
     }
 
+    /** Whether the step only repeats, after an election, a test that the same servers have passed. */
+    default boolean repeatsTestIn(EnsembleStatus status) {
+        return false;
+    }
+
     /** What to remember if a server failed the step; empty for a step that tests no server. */
     default Optional<FailedSanityTest> failure(EnsembleStatus before, boolean ofWriter, boolean refused, Instant now) {
         return Optional.empty();
@@ -628,7 +633,7 @@ public sealed interface Step {
     /**
      * The sanity test: write through one server, sync and read the value back through another.
      *
-     * @param fingerprint identifies the instances and the configuration for which a success holds
+     * @param fingerprint identifies the instances, the configuration and the epoch for which a success holds
      */
     record RunSanityTest(int writer, int reader, String fingerprint) implements Step {
         @Override
@@ -641,6 +646,11 @@ public sealed interface Step {
                 EnsembleStatus before, boolean ofWriter, boolean refused, Instant now) {
             return Optional.of(
                     FailingSanityTest.recordFailure(before, fingerprint, ofWriter ? writer : reader, refused, now));
+        }
+
+        @Override
+        public boolean repeatsTestIn(EnsembleStatus status) {
+            return Fingerprint.parse(fingerprint).hasSameServers(Fingerprint.parse(status.sanityTested()));
         }
 
         @Override

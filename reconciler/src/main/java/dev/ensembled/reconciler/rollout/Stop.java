@@ -168,7 +168,7 @@ public final class Stop {
         Observed observed = situation.observed();
         return untested(situation).isPresent()
                 && !hasNoServers(observed)
-                && !situation.fingerprint().equals(observed.status().sanityTested())
+                && !situation.fingerprint().hasSameServers(situation.proof())
                 && !observed.status().isTrue("Stalled")
                 && situation.counted().stream().noneMatch(situation::isPastDeadline);
     }

@@ -79,6 +79,94 @@ class ReconcileCycleTest {
         assertThat(run().outcome()).contains(new Outcome.Applied());
     }
 
+    /** Member 1 leads in this epoch, as it did before. */
+    private static Scene inEpoch(long epoch) {
+        Scene scene = Scene.of(3).neverTested();
+        List.of(1, 2, 3).forEach(id -> scene.member(id).zxid(epoch << 32));
+        return scene;
+    }
+
+    private long sanityTests() {
+        return world.log.stream()
+                .filter(line -> line.startsWith("write through"))
+                .count();
+    }
+
+    private void givenATestedEnsemble(Scene scene) {
+        world.showing(scene);
+        run();
+        run();
+        world.log.clear();
+        world.events.clear();
+    }
+
+    @Test
+    void electionRepeatsTheSanityTestOnceAndIsNoRollout() {
+        givenATestedEnsemble(inEpoch(7));
+        Result before = run();
+        later(Duration.ofMinutes(1));
+        world.cached = inEpoch(8);
+
+        Result after = run();
+
+        assertThat(sanityTests()).isEqualTo(1);
+        assertThat(after.decision().isDone()).isTrue();
+        assertThat(after.attempt()).isEmpty();
+        assertThat(after.status().conditions()).isEqualTo(before.status().conditions());
+        assertThat(after.history()).isEqualTo(before.history());
+        assertThat(world.events).isEmpty();
+
+        world.log.clear();
+        run();
+        assertThat(world.log).containsExactly("look CACHED");
+    }
+
+    @Test
+    void repeatedSanityTestLeavesAClosedGateAsItIs() {
+        givenATestedEnsemble(inEpoch(7).wanting("new").paused());
+        Result before = run();
+        later(Duration.ofMinutes(1));
+        world.cached = inEpoch(8).wanting("new").paused();
+
+        Result after = run();
+
+        assertThat(sanityTests()).isEqualTo(1);
+        assertThat(after.status().rollout()).isEqualTo(before.status().rollout());
+        assertThat(after.history()).isEqualTo(before.history());
+        assertThat(world.events).isEmpty();
+    }
+
+    @Test
+    void proofOfAnOlderDaemonIsRenewedWhileTheEnsembleStaysReady() {
+        givenATestedEnsemble(inEpoch(7));
+        EnsembleStatus current = world.status;
+        world.status = current.withSanityTested(current.sanityTested().replace("@7", ""));
+        later(Duration.ofMinutes(1));
+
+        Result result = anotherDaemon().run(Scene.ID).orElseThrow();
+
+        assertThat(sanityTests()).isEqualTo(1);
+        assertThat(result.attempt()).isEmpty();
+        assertThat(world.status).isEqualTo(current);
+        assertThat(world.events).isEmpty();
+    }
+
+    @Test
+    void failingSanityTestStallsAtItsDeadlineDespiteFurtherElections() {
+        givenATestedEnsemble(inEpoch(7));
+        world.outcome = new Outcome.SanityTestFailed(Outcome.Half.WRITER, false, "no answer");
+
+        for (int minute = 0; minute <= Scene.PROGRESS_DEADLINE.toMinutes(); minute++) {
+            assertThat(world.status.isTrue("Stalled")).isFalse();
+            world.cached = inEpoch(8 + minute);
+            assertThat(run().status().isTrue("Ready")).isFalse();
+            later(Duration.ofMinutes(1));
+        }
+
+        assertThat(world.status.isTrue("Stalled")).isTrue();
+        assertThat(world.status.rollout().gate()).isEqualTo("sanity-test");
+    }
+
     @Test
     void removedEnsembleNeedsNoAction() {
         world.exists = false;

@@ -91,8 +91,9 @@ final class DisruptionMessages {
                 .withMembers(List.of(new MemberStatus(
                         3, "kafka-2", "follower", null, "old", true, null, drift, "uid-before", null)));
         Scene scene = Scene.of(3).member(3).version("3.9.4").scene();
-        String fingerprint =
-                Situation.of(scene.desired(), scene.observed(), Scene.NOW).fingerprint();
+        String fingerprint = Situation.of(scene.desired(), scene.observed(), Scene.NOW)
+                .fingerprint()
+                .toString();
         return scene.reported(before.withSanityTested(fingerprint));
     }
 }

@@ -32,8 +32,9 @@ class FailingSanityTestTest {
 
     private static Scene withFailure(Scene scene, int through, Duration since, Memory memory) {
         scene.neverTested();
-        String fingerprint =
-                Situation.of(scene.desired(), scene.observed(), Scene.NOW).fingerprint();
+        String fingerprint = Situation.of(scene.desired(), scene.observed(), Scene.NOW)
+                .fingerprint()
+                .toString();
         Instant first = Scene.NOW.minus(since);
         FailedSanityTest failed = new FailedSanityTest(fingerprint, first.toString(), through, true);
         return scene.memory(memory.failing(failed));
@@ -97,6 +98,55 @@ class FailingSanityTestTest {
                 .isEqualTo(3);
         assertThat(stepOf(withFailure(scene, 2, Duration.ofSeconds(10), Memory.NOTHING)))
                 .isInstanceOf(Step.RunSanityTest.class);
+    }
+
+    /** The same instances passed the test under the previous leader, and it has failed through member 3 for a minute since. */
+    static Scene failingAfterAnElection(Scene scene) {
+        Fingerprint now =
+                Situation.of(scene.desired(), scene.observed(), Scene.NOW).fingerprint();
+        String passed = new Fingerprint(now.instances(), "e0", now.configVersion()).toString();
+        String failed = new Fingerprint(now.instances(), "e1", now.configVersion()).toString();
+        return scene.reported(EnsembleStatus.empty().withSanityTested(passed))
+                .neverTested()
+                .memory(Memory.NOTHING
+                        .sanityTestedAt(TESTED_REVISION)
+                        .failing(new FailedSanityTest(
+                                failed, Scene.NOW.minusSeconds(60).toString(), 3, false)));
+    }
+
+    @Test
+    void failureAfterAnElectionRestartsNoMemberThatHasPassed() {
+        assertThat(stepOf(failingAfterAnElection(Scene.of(3).wanting("new")))).isInstanceOf(Step.RunSanityTest.class);
+        Scene secondPush =
+                Scene.of(3).wanting("newer").member(3).revision("new").scene();
+        assertThat(stepOf(failingAfterAnElection(secondPush))).isInstanceOf(Step.RunSanityTest.class);
+    }
+
+    @Test
+    void failureAfterAnElectionWithdrawsNoTemplate() {
+        Scene scene = Scene.of(3)
+                .testedOnOld()
+                .wanting("new")
+                .member(3)
+                .revision("new")
+                .scene();
+
+        assertThat(stepOf(failingAfterAnElection(scene))).isInstanceOf(Step.RunSanityTest.class);
+        assertThat(stepOf(
+                        withFailure(scene.reported(EnsembleStatus.empty()), 3, Duration.ofMinutes(1), TESTED_REVISION)))
+                .isInstanceOf(Step.Withdraw.class);
+    }
+
+    @Test
+    void revertHealsARevisionThatFailsOnlyAsTheLeader() {
+        Scene scene = Scene.of(3)
+                .ledBy(3)
+                .wanting(TESTED_REVISION)
+                .member(3)
+                .revision("bad")
+                .scene();
+
+        assertThat(restarted(failingAfterAnElection(scene))).isEqualTo(3);
     }
 
     @Test

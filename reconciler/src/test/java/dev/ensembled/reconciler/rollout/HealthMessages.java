@@ -83,8 +83,9 @@ final class HealthMessages {
     }
 
     private static FailedSanityTest failed(Scene scene) {
-        String fingerprint =
-                Situation.of(scene.desired(), scene.observed(), Scene.NOW).fingerprint();
+        String fingerprint = Situation.of(scene.desired(), scene.observed(), Scene.NOW)
+                .fingerprint()
+                .toString();
         return new FailedSanityTest(
                 fingerprint, Scene.NOW.minus(Duration.ofHours(1)).toString(), 3, true);
     }

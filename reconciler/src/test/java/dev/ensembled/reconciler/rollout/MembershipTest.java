@@ -298,8 +298,9 @@ class MembershipTest {
     void membershipChangeIsTestedBeforeTheNextOne() {
         // Given the same instances, whose sanity test passed in the previous membership
         Scene scene = Scene.of(5).specAsksFor(3, 0);
-        String lastTested =
-                Situation.of(scene.desired(), scene.observed(), Scene.NOW).fingerprint();
+        String lastTested = Situation.of(scene.desired(), scene.observed(), Scene.NOW)
+                .fingerprint()
+                .toString();
         Scene after = Scene.of(5)
                 .specAsksFor(3, 0)
                 .committed(members(Set.of(1, 2, 3, 4, 5)))

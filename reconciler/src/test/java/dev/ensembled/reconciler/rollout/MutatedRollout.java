@@ -46,6 +46,14 @@ public final class MutatedRollout {
                 : observed;
     }
 
+    /** This observation, as if the last sanity test held under every later leader. */
+    public static Observed sanityTestedInAnyEpoch(Desired desired, Observed observed, Instant now) {
+        Situation situation = Situation.of(desired, observed, now);
+        return situation.proof().hasSameServers(situation.fingerprint())
+                ? sanityTested(desired, observed, now)
+                : observed;
+    }
+
     /** The decision to run the sanity test, whatever its last result was. */
     public static Decision runSanityTest(Desired desired, Observed observed, Instant now) {
         return SanityTesting.test(Situation.of(desired, observed, now));
@@ -179,7 +187,7 @@ public final class MutatedRollout {
 
     /** This observation, as if the sanity test had passed for its instances. */
     public static Observed sanityTested(Desired desired, Observed observed, Instant now) {
-        String fingerprint = Situation.of(desired, observed, now).fingerprint();
+        String fingerprint = Situation.of(desired, observed, now).fingerprint().toString();
         return withStatus(observed, observed.status().withSanityTested(fingerprint), observed.remains());
     }
 }

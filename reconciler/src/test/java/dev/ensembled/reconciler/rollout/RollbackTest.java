@@ -73,6 +73,13 @@ class RollbackTest {
     }
 
     @Test
+    void requestOutlivesAnElection() {
+        Scene elected = asked(REQUEST).member(1).zxid(0x900000000L).scene();
+
+        assertThat(after(elected).rollingBack()).isPresent();
+    }
+
+    @Test
     void nothingFollowsIfAnOlderCrdPrunesTheRecord() {
         Memory pruned = Memory.NOTHING.handledRestore(after(asked(REQUEST)).handledRestore());
 

@@ -45,7 +45,8 @@ class SanityTestingTest {
         EnsembleStatus before = failingSince(
                 since,
                 Situation.of(Scene.of(voters).desired(), Scene.of(voters).observed(), Scene.NOW)
-                        .fingerprint());
+                        .fingerprint()
+                        .toString());
         Set<Integer> ids = IntStream.rangeClosed(1, voters).boxed().collect(Collectors.toSet());
         return Scene.of(voters)
                 .committed(Membership.ofMajority(version, ids, Set.of()))

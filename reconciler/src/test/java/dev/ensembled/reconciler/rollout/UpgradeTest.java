@@ -293,6 +293,8 @@ class UpgradeTest {
     }
 
     private static String fingerprint(Scene scene) {
-        return Situation.of(scene.desired(), scene.observed(), Scene.NOW).fingerprint();
+        return Situation.of(scene.desired(), scene.observed(), Scene.NOW)
+                .fingerprint()
+                .toString();
     }
 }

@@ -19,7 +19,7 @@ import java.util.function.UnaryOperator;
  * @param voters ids of the voters in the committed configuration, as last observed
  * @param observers ids of the observers in the committed configuration, as last observed
  * @param bootstrapped whether the ensemble has ever served with all its members; never becomes false again
- * @param sanityTested fingerprint of the running instances, or of the leader alone, and of the membership that the last
+ * @param sanityTested fingerprint of the running instances, or of the leader alone, and of the membership and epoch that the last
  *     successful sanity test covered
  * @param memory what else the rollout has to remember
  * @param driftRepairs how many times an object was restored after another manager had changed it

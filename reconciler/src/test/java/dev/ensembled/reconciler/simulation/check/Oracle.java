@@ -44,6 +44,8 @@ public final class Oracle {
     private boolean fresh;
     private boolean dnsWasDown;
     private String testedFingerprint = "";
+    private long testedEpoch;
+    private long observedEpoch;
     private String snapshotFor = "";
 
     public Oracle(ModelCluster cluster, ModelStore store, ModelBackups backups, History history) {
@@ -60,6 +62,7 @@ public final class Oracle {
     public void observed(ReadMode mode) {
         fresh = mode == ReadMode.FRESH;
         observedAt = cluster.now();
+        observedEpoch = cluster.log.epoch();
         releases.observed();
         if (store.status().equals(EnsembleStatus.empty())
                 || store.status().memory().restoreSource().isPresent()) {
@@ -73,6 +76,7 @@ public final class Oracle {
 
     public void sanityTestPassed() {
         testedFingerprint = ClusterState.of(cluster, store).fingerprint();
+        testedEpoch = cluster.log.epoch();
     }
 
     public void snapshotTaken(Step.Snapshot step) {
@@ -161,8 +165,13 @@ public final class Oracle {
         new ReplacementChecker(state).beforeReplace(member.id);
     }
 
-    /** Rule 6: a server that still receives data is late, and has not failed. */
+    /** Rule 5: Ready needs a write under the observed leader. Rule 6: a server that still receives data is late, and has not failed. */
     public void decided(Decision decision) {
+        if (decision instanceof Decision.Done done && !done.stopped()) {
+            require(
+                    testedEpoch >= observedEpoch,
+                    "Ready in epoch " + observedEpoch + " on a sanity test of epoch " + testedEpoch);
+        }
         if (decision instanceof Decision.Stalled stalled && stalled.gate() == Gate.MEMBER_NOT_SERVING) {
             require(
                     cluster.members.stream()

@@ -82,6 +82,11 @@ public final class CommitLog {
         }
     }
 
+    /** The epoch of the newest leader. */
+    public long epoch() {
+        return epoch;
+    }
+
     /** A new leader starts an epoch with its own data and membership. */
     void startEpoch(ModelMember leader) {
         Disk disk = leader.disk;

@@ -27,6 +27,10 @@ final class DecisionMutations {
                         (desired, observed, now) -> Rollout.next(
                                 desired, MutatedRollout.sanityTestedInAnyMembership(desired, observed, now), now)),
                 Mutation.ofDecision(
+                        "without the sanity test after an election",
+                        (desired, observed, now) -> Rollout.next(
+                                desired, MutatedRollout.sanityTestedInAnyEpoch(desired, observed, now), now)),
+                Mutation.ofDecision(
                         "without the sanity test",
                         (desired, observed, now) ->
                                 Rollout.next(desired, MutatedRollout.sanityTested(desired, observed, now), now)),
