@@ -172,7 +172,8 @@ final class LocalObserver {
         }
         Server server = answer == null ? new Server.Down("process not running: " + state.message()) : answer;
         Instance instance = instance(ensemble, id, state, server).toBuilder()
-                .fullness(slot.fullness())
+                .diskReport(slot.diskReport(state))
+                .heapOf(state.record().orElseThrow().commandLine())
                 .diagnosis(slot.diagnosis(state, server))
                 .build();
         boolean users = SaslUsers.fingerprint(instance.aspects()).isPresent();

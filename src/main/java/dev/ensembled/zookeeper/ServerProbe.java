@@ -1,5 +1,6 @@
 package dev.ensembled.zookeeper;
 
+import dev.ensembled.reconciler.observed.Load;
 import dev.ensembled.reconciler.observed.Member.HostPort;
 import dev.ensembled.reconciler.observed.Server;
 import java.io.IOException;
@@ -97,7 +98,11 @@ public final class ServerProbe implements AutoCloseable {
     private Server read(HostPort address, Optional<Integer> only) {
         long end = System.nanoTime() + ONE_SERVER.toNanos();
         try {
-            String mntr = FourLetterWords.ask(address, "mntr", until(end), ServerResponses::isNeeded);
+            LoadMetrics metrics = new LoadMetrics();
+            String mntr = FourLetterWords.ask(address, "mntr", until(end), line -> {
+                metrics.add(line);
+                return ServerResponses.isNeeded(line);
+            });
             if (only.isPresent()) {
                 mntr = ServerResponses.asLeader(mntr);
             }
@@ -121,7 +126,11 @@ public final class ServerProbe implements AutoCloseable {
             if (only.isPresent()) {
                 conf = ConfResponse.withMember(only.get(), conf);
             }
-            return steadySince.steady(address, ServerResponses.serving(mntr, srvr, conf, now));
+            Load load = metrics.load(conf);
+            Server server = ServerResponses.serving(mntr, srvr, conf, now);
+            return server.serving()
+                    .map(serving -> steadySince.steady(address, serving.with(load)))
+                    .orElse(server);
         } catch (SocketTimeoutException e) {
             return "Connect timed out".equalsIgnoreCase(e.getMessage()) ? noConnection(address) : noResponse(address);
         } catch (NoRouteToHostException e) {
@@ -187,11 +196,7 @@ public final class ServerProbe implements AutoCloseable {
             }
         };
 
-        synchronized Server steady(HostPort address, Server answer) {
-            return answer.serving().map(now -> steady(address, now)).orElse(answer);
-        }
-
-        private Server steady(HostPort address, Server.Serving now) {
+        synchronized Server steady(HostPort address, Server.Serving now) {
             Server.Serving before = last.get(address);
             boolean same = before != null
                     && before.role() == now.role()
@@ -211,7 +216,7 @@ public final class ServerProbe implements AutoCloseable {
                     now.syncedFollowers(),
                     now.syncedObservers(),
                     now.learners(),
-                    now.dataBytes(),
+                    now.load(),
                     before.since(),
                     now.version(),
                     now.settings());

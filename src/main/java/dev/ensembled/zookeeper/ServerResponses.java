@@ -235,7 +235,7 @@ final class ServerResponses {
     }
 
     /** With the metrics provider for Prometheus, every number has a fraction. */
-    private static Optional<Long> number(String text) {
+    static Optional<Long> number(String text) {
         return text != null && NUMBER.matcher(text).matches()
                 ? Optional.of(new BigDecimal(text).longValue())
                 : Optional.empty();

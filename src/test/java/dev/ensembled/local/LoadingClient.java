@@ -16,7 +16,7 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 
 /** Writes all the time in one session, and records the acknowledged writes. */
-final class LoadingClient implements AutoCloseable {
+public final class LoadingClient implements AutoCloseable {
     private static final int SESSION_MILLIS = 20_000;
     private static final String ROOT = "/ledger";
 
@@ -46,7 +46,7 @@ final class LoadingClient implements AutoCloseable {
         return loading;
     }
 
-    static ZooKeeper connect(String servers) throws IOException, InterruptedException {
+    public static ZooKeeper connect(String servers) throws IOException, InterruptedException {
         CountDownLatch connected = new CountDownLatch(1);
         ZooKeeper client = new ZooKeeper(servers, SESSION_MILLIS, event -> {
             if (event.getState() == KeeperState.SyncConnected) {

@@ -1,11 +1,13 @@
 package dev.ensembled.reconciler;
 
 import dev.ensembled.reconciler.observed.Diagnosis;
+import dev.ensembled.reconciler.observed.DiskReport;
 import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Instance.Disk;
 import dev.ensembled.reconciler.observed.Instance.Phase;
 import dev.ensembled.reconciler.observed.Instance.Problem;
 import dev.ensembled.reconciler.observed.Instance.StartPermit;
+import dev.ensembled.reconciler.observed.Load;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Member.HostPort;
 import dev.ensembled.reconciler.observed.Membership;
@@ -15,6 +17,7 @@ import dev.ensembled.reconciler.observed.Server.Serving;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.MemberStatus;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -32,6 +35,7 @@ public final class MemberSketch {
     private boolean ready = true;
     private Instant since = Scene.LONG_AGO;
     private Server server = new Server.Down("not told");
+    private Instant servingSince = Scene.LONG_AGO;
     private long zxid = 0x100;
     private Optional<Long> configVersion = Optional.empty();
     private Disk disk = Disk.FINE;
@@ -40,7 +44,8 @@ public final class MemberSketch {
     private Optional<String> unresolvedName = Optional.empty();
     private Optional<String> image = Optional.empty();
     private Optional<Long> moved = Optional.empty();
-    private Optional<Integer> fullness = Optional.empty();
+    private DiskReport diskReport = DiskReport.NOTHING;
+    private String jvmOptions = "";
     private String message = "";
     private Optional<String> node = Optional.empty();
     private Optional<String> zone = Optional.empty();
@@ -49,7 +54,7 @@ public final class MemberSketch {
     private String version = "3.9.5";
     private Map<String, String> settings = Map.of();
     private int fetching;
-    private long dataBytes;
+    private Load load = Load.ofData(0);
     private Optional<Set<Integer>> voters = Optional.empty();
     private boolean reachable = true;
     private Optional<Instant> inDoubt = Optional.empty();
@@ -98,6 +103,11 @@ public final class MemberSketch {
         return this;
     }
 
+    public MemberSketch servingSince(Instant start) {
+        servingSince = start;
+        return this;
+    }
+
     public MemberSketch zxid(long has) {
         zxid = has;
         return this;
@@ -133,7 +143,21 @@ public final class MemberSketch {
 
     /** Its fullest volume is full to this part. */
     public MemberSketch fullTo(int percent) {
-        fullness = Optional.of(percent);
+        return reporting(new DiskReport(percent, 0, List.of()));
+    }
+
+    public MemberSketch reporting(DiskReport report) {
+        diskReport = report;
+        return this;
+    }
+
+    public MemberSketch reporting(Load measured) {
+        load = measured;
+        return this;
+    }
+
+    public MemberSketch startedWith(String options) {
+        jvmOptions = options;
         return this;
     }
 
@@ -185,7 +209,7 @@ public final class MemberSketch {
     /** As the leader, it sends data to this many more learners than report that they serve, and its data has this size. */
     public MemberSketch feeding(int learners, long bytes) {
         fetching = learners;
-        dataBytes = bytes;
+        load = Load.ofData(bytes);
         return this;
     }
 
@@ -350,8 +374,8 @@ public final class MemberSketch {
                             leads ? followers : 0,
                             leads ? watching : 0,
                             leads ? followers + watching + strangers + fetching : 0,
-                            dataBytes,
-                            serving.since(),
+                            load,
+                            servingSince,
                             version,
                             settings);
                 })
@@ -386,7 +410,8 @@ public final class MemberSketch {
                 .image(image)
                 .carriesPermit(copiedPermit || permit.isPresent())
                 .moved(moved)
-                .fullness(fullness)
+                .diskReport(diskReport)
+                .heapOf(jvmOptions)
                 .starting(justStarted)
                 .diagnosis(diagnosis)
                 .build();

@@ -44,10 +44,12 @@ class ReconcilerArchitectureTest {
                 Arguments.of("desired", new String[] {"spec", "observed"}),
                 Arguments.of("plan", new String[] {"spec", "desired", "observed"}),
                 Arguments.of("rollout", new String[] {"spec", "desired", "observed", "plan"}),
-                Arguments.of("report", new String[] {"spec", "state", "desired", "observed", "plan", "rollout"}),
+                Arguments.of("vitals", new String[] {"spec", "observed"}),
+                Arguments.of(
+                        "report", new String[] {"spec", "state", "desired", "observed", "plan", "rollout", "vitals"}),
                 Arguments.of("history", new String[] {"spec", "observed", "plan", "rollout"}),
                 Arguments.of("cycle", new String[] {
-                    "spec", "state", "accept", "desired", "observed", "plan", "rollout", "report", "history"
+                    "spec", "state", "accept", "desired", "observed", "plan", "rollout", "vitals", "report", "history"
                 }),
                 Arguments.of("forecast", new String[] {
                     "spec", "desired", "observed", "plan", "rollout", "report", "history", "cycle", "state"

@@ -42,15 +42,25 @@ public final class ThrottledLookup<T> {
 
     /** Returns a current answer, or one that is not too old. */
     public Optional<T> ask(String uid, Supplier<Optional<T>> question) {
-        Instant now = clock.instant();
-        Duration interval = interval();
         ofAllPods.ifPresent(spread -> answers.computeIfAbsent(
                 uid,
                 first -> new Answer<>(
-                        now.minusMillis(Math.floorMod(first.hashCode(), spread.toMillis())), Optional.empty())));
+                        clock.instant().minusMillis(Math.floorMod(first.hashCode(), spread.toMillis())),
+                        Optional.empty())));
+        return ask(uid, question, interval());
+    }
+
+    /** Returns an answer that is as recent as for a pod with a problem. */
+    public Optional<T> askSoon(String uid, Supplier<Optional<T>> question) {
+        return ask(uid, question, ASKED_AGAIN);
+    }
+
+    private Optional<T> ask(String uid, Supplier<Optional<T>> question, Duration maxAge) {
+        Instant now = clock.instant();
         Answer<T> known = answers.get(uid);
-        if (known == null || now.isAfter(known.asked().plus(interval))) {
+        if (known == null || now.isAfter(known.asked().plus(maxAge))) {
             known = new Answer<>(now, question.get());
+            Duration interval = interval();
             answers.values()
                     .removeIf(
                             answer -> now.isAfter(answer.asked().plus(interval).plus(FORGOTTEN)));

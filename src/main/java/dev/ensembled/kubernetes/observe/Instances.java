@@ -6,11 +6,13 @@ import dev.ensembled.reconciler.desired.Aspects;
 import dev.ensembled.reconciler.desired.CanonicalJson;
 import dev.ensembled.reconciler.desired.Drift.Difference;
 import dev.ensembled.reconciler.desired.FieldOwner;
+import dev.ensembled.reconciler.desired.ServerMemory;
 import dev.ensembled.reconciler.desired.StartPermitText;
 import dev.ensembled.reconciler.desired.StatefulSetPods;
 import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Topology;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import java.time.Instant;
@@ -42,7 +44,8 @@ final class Instances {
         return Instance.builder(pod.getMetadata().getName(), pod.getMetadata().getUid(), created)
                 .version(pod.getMetadata().getResourceVersion())
                 .revision(edited.isPresent() ? revision + "+edited" : revision, aspects)
-                .image(image(pod))
+                .image(server(pod).map(Container::getImage))
+                .heapOf(jvmFlags(pod))
                 .phase(phase.phase())
                 .problem(phase.problem())
                 .reason(phase.reason())
@@ -67,13 +70,21 @@ final class Instances {
     }
 
     /** In the pods of a former owner, the container of the server may have another name. */
-    private static Optional<String> image(Pod pod) {
+    private static Optional<Container> server(Pod pod) {
         List<Container> containers = pod.getSpec().getContainers();
         return containers.stream()
                 .filter(container -> container.getName().equals(PodPhase.SERVER))
                 .findFirst()
-                .or(() -> containers.stream().findFirst())
-                .map(Container::getImage);
+                .or(() -> containers.stream().findFirst());
+    }
+
+    private static String jvmFlags(Pod pod) {
+        return server(pod).stream()
+                .flatMap(container -> container.getEnv().stream())
+                .filter(variable -> variable.getName().equals(ServerMemory.FLAGS) && variable.getValue() != null)
+                .map(EnvVar::getValue)
+                .findFirst()
+                .orElse("");
     }
 
     /**

@@ -13,6 +13,7 @@ import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.observed.Server;
 import dev.ensembled.reconciler.observed.TlsAccess;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import dev.ensembled.reconciler.spec.model.VitalSign;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
@@ -67,6 +68,7 @@ public record Members(
                                 Optional.ofNullable(addresses.get(id)),
                                 answers,
                                 live.claims(),
+                                status,
                                 Optional.of(names.host(id)).filter(unresolved::contains))
                         : missing(id, names, live, status))
                 .toList();
@@ -87,11 +89,12 @@ public record Members(
             Optional<HostPort> address,
             Map<Integer, Server> answers,
             List<PersistentVolumeClaim> claims,
+            EnsembleStatus status,
             Optional<String> unresolvedName) {
         Server silent = new Server.Unknown("no response");
         Server server =
                 address.isPresent() ? answers.getOrDefault(id, silent) : new Server.Down("pod has no IP address");
-        Instance instance = instance(pod, server, claims).toBuilder()
+        Instance instance = instance(pod, server, claims, status).toBuilder()
                 .unresolvedName(unresolvedName)
                 .build();
         boolean users = SaslUsers.fingerprint(instance.aspects()).isPresent();
@@ -114,7 +117,7 @@ public record Members(
                 .or(() -> events.refusal(set, pod, since));
     }
 
-    private Instance instance(Pod pod, Server server, List<PersistentVolumeClaim> claims) {
+    private Instance instance(Pod pod, Server server, List<PersistentVolumeClaim> claims, EnsembleStatus status) {
         List<PersistentVolumeClaim> used =
                 claims.stream().filter(claim -> uses(pod, claim)).toList();
         Set<String> volumes = used.stream()
@@ -133,8 +136,22 @@ public record Members(
                 .problem(lacksData ? Problem.DATA_VOLUME : phase.problem())
                 .moved(log.moved(pod, phase, server))
                 .diagnosis(log.diagnosis(pod, phase, server))
-                .fullness(log.fullness(pod, phase))
+                .diskReport(log.diskReport(pod, phase, pointsToTheDisk(status) || mayBeFilling(server, used)))
                 .build();
+    }
+
+    private static boolean pointsToTheDisk(EnsembleStatus status) {
+        return Stream.of(VitalSign.VOLUME, VitalSign.DISK, VitalSign.BACKLOG, VitalSign.ELECTIONS)
+                .anyMatch(sign -> status.isTrue(sign.condition()));
+    }
+
+    /** Only a hint: the length of a transaction log includes preallocated space, and a volume may be larger than its claim. */
+    private static boolean mayBeFilling(Server server, List<PersistentVolumeClaim> claims) {
+        long fileBytes =
+                server.serving().map(serving -> serving.load().fileBytes()).orElse(0L);
+        return claims.stream()
+                .mapToLong(Volumes::capacity)
+                .anyMatch(capacity -> capacity > 0 && fileBytes > capacity / 2);
     }
 
     private static boolean uses(Pod pod, PersistentVolumeClaim claim) {

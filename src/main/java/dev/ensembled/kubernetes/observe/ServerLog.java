@@ -4,6 +4,7 @@ import dev.ensembled.common.LogEntry;
 import dev.ensembled.common.LogKey;
 import dev.ensembled.kubernetes.client.ThrottledLookup;
 import dev.ensembled.reconciler.observed.Diagnosis;
+import dev.ensembled.reconciler.observed.DiskReport;
 import dev.ensembled.reconciler.observed.Instance.Phase;
 import dev.ensembled.reconciler.observed.Server;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
@@ -14,28 +15,27 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jboss.logging.Logger;
 
 /**
- * What only the log of a server's container tells, since {@code start.sh} writes it there: how much data a server moves that does not serve yet,
- * every ten seconds for as long as it continues, and each minute that a volume is almost full. The first is read only for a server that has not
- * been ready for a while, together with the reason why it cannot sync; the second is read rarely. Nothing else of the log is kept. Thread-safe.
+ * Reads what only the log of a server's container reveals: how much data a server that does not serve yet has moved, why it cannot sync, and
+ * how full and slow its volumes are. Each read is a request to the API server, so the log of a healthy server is read rarely. Nothing else of
+ * the log is kept. Thread-safe.
  */
 public final class ServerLog {
     private static final Logger LOG = Logger.getLogger(ServerLog.class);
     private static final Pattern MOVED =
             Pattern.compile("^ensembled: not serving yet, and moves data: ([0-9]{1,18}) bytes", Pattern.MULTILINE);
-    private static final Pattern FULL =
-            Pattern.compile("^ensembled: the volume at \\S+ is ([0-9]{1,3}) percent full$", Pattern.MULTILINE);
     private static final Duration LONG_ENOUGH = Duration.ofSeconds(15);
     /** More than twice the interval at which the script reports it. */
     private static final int RECENT_SECONDS = 25;
-    /** Longer than the interval at which the script reports a volume. */
-    private static final int MINUTE_SECONDS = 75;
 
-    private static final Duration FULLNESS_INTERVAL = Duration.ofMinutes(5);
+    private static final Duration DISK_INTERVAL = Duration.ofMinutes(5);
+    /** About as many lines as fit into the limit of bytes, which would cut off the newest ones. */
+    private static final int DISK_LINES = 3000;
 
     private static final int RECENT_LINES = 500;
     private static final int MOST_BYTES = 512 * 1024;
@@ -46,13 +46,13 @@ public final class ServerLog {
     private final KubernetesClient client;
     private final Clock clock;
     private final ThrottledLookup<Recent> recent;
-    private final ThrottledLookup<Integer> filling;
+    private final ThrottledLookup<DiskReport> disks;
 
     public ServerLog(KubernetesClient client, Clock clock) {
         this.client = client;
         this.clock = clock;
         this.recent = new ThrottledLookup<>(clock);
-        this.filling = new ThrottledLookup<>(clock, FULLNESS_INTERVAL);
+        this.disks = new ThrottledLookup<>(clock, DISK_INTERVAL);
     }
 
     /** Returns how many bytes the server has moved since its start; empty if it serves, does not run, or moves nothing. */
@@ -82,20 +82,21 @@ public final class ServerLog {
                 : Optional.empty();
     }
 
-    /** Returns how full the fullest volume of a pod is, in percent; empty if none is almost full, or it does not run. */
-    Optional<Integer> fullness(Pod pod, PodPhase phase) {
-        return phase.phase() == Phase.RUNNING
-                ? filling.ask(pod.getMetadata().getUid(), () -> read(pod, MINUTE_SECONDS, "")
-                        .flatMap(ServerLog::fullness))
-                : Optional.empty();
-    }
-
-    /** Returns the highest number in the log; empty if the log contains none. */
-    static Optional<Integer> fullness(String log) {
-        return FULL.matcher(log)
-                .results()
-                .map(said -> Integer.valueOf(said.group(1)))
-                .max(Integer::compare);
+    /**
+     * Returns how full and how slow the volumes of a pod are.
+     *
+     * @param suspect whether something else points to a problem, so that the log is worth reading often
+     */
+    DiskReport diskReport(Pod pod, PodPhase phase, boolean suspect) {
+        if (phase.phase() != Phase.RUNNING) {
+            return DiskReport.NOTHING;
+        }
+        Supplier<Optional<DiskReport>> report =
+                () -> read(pod, DiskReport.WINDOW.toSeconds(), "&tailLines=" + DISK_LINES)
+                        .map(DiskReport::parse);
+        String uid = pod.getMetadata().getUid();
+        return (suspect || isLate(pod) ? disks.askSoon(uid, report) : disks.ask(uid, report))
+                .orElse(DiskReport.NOTHING);
     }
 
     /** Returns the newest number in the log; empty if the log contains none. */
@@ -117,7 +118,7 @@ public final class ServerLog {
     }
 
     /** Returns empty if the log cannot be read, which is no reason to abort the observation, or if a former owner started the server. */
-    private Optional<String> read(Pod running, int seconds, String lines) {
+    private Optional<String> read(Pod running, long seconds, String lines) {
         ObjectMeta pod = running.getMetadata();
         if (running.getStatus().getContainerStatuses().stream()
                 .noneMatch(container -> container.getName().equals(PodPhase.SERVER))) {

@@ -52,6 +52,11 @@ public final class Volumes {
                 .toList();
     }
 
+    /** The size of a claim's volume in bytes; 0 while the claim is not bound. */
+    static long capacity(PersistentVolumeClaim claim) {
+        return claim.getStatus() == null ? 0 : bytes(claim.getStatus().getCapacity());
+    }
+
     static Origin origin(PersistentVolumeClaim claim, Optional<StatefulSet> templates) {
         if (claim.getMetadata().getDeletionTimestamp() != null) {
             return Origin.DELETED;
@@ -102,7 +107,7 @@ public final class Volumes {
                 template,
                 member,
                 requestedBytes(claim),
-                bytes(status.getCapacity()),
+                capacity(claim),
                 hadItsTime,
                 failure,
                 Objects.requireNonNullElse(claim.getSpec().getStorageClassName(), ""),

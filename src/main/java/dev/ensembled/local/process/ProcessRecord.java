@@ -105,6 +105,14 @@ public record ProcessRecord(
                 .filter(this::carriesUid);
     }
 
+    /** The command line of the process; empty if it does not run. */
+    public String commandLine() {
+        return Optional.ofNullable(pid)
+                .flatMap(ProcessHandle::of)
+                .flatMap(process -> process.info().commandLine())
+                .orElse("");
+    }
+
     private boolean carriesUid(ProcessHandle process) {
         return process.info()
                 .commandLine()

@@ -2,6 +2,7 @@ package dev.ensembled.local.process;
 
 import dev.ensembled.reconciler.observed.Cause;
 import dev.ensembled.reconciler.observed.Diagnosis;
+import dev.ensembled.reconciler.observed.DiskReport;
 import dev.ensembled.reconciler.observed.Instance.Disk;
 import dev.ensembled.reconciler.observed.Instance.Phase;
 import dev.ensembled.reconciler.observed.Instance.Problem;
@@ -30,7 +31,6 @@ public final class ServerSlot {
     private static final Duration DISK_CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final int MAX_DOUBLINGS = 6;
     private static final long ENOUGH_BYTES = 1L << 30;
-    private static final int FILLING_PERCENT = 80;
 
     private final int id;
     private final ServerDirectory files;
@@ -79,14 +79,14 @@ public final class ServerSlot {
         return new ServerTroubles(files, seen).diagnosis(server, clock.instant());
     }
 
-    /** Returns how full its disk is, in percent; empty while there is room, since people have much else on such a disk. */
-    public Optional<Integer> fullness() {
+    /** Returns how full and how slow its disk is. A disk with room left is not full at any percentage, since it holds much else. */
+    public DiskReport diskReport(SlotState seen) {
         File disk = files.dir().toFile();
         long free = disk.getUsableSpace();
-        return Optional.of(disk.getTotalSpace())
-                .filter(total -> total > 0 && free < ENOUGH_BYTES)
-                .map(total -> (int) (100 - 100 * free / total))
-                .filter(percent -> percent >= FILLING_PERCENT);
+        long total = disk.getTotalSpace();
+        int percent = total > 0 && free < ENOUGH_BYTES ? (int) (100 - 100 * free / total) : 0;
+        String log = new ServerTroubles(files, seen).logSince(clock.instant().minus(DiskReport.WINDOW));
+        return new DiskReport(percent, 0, DiskReport.parse(log).slowFsyncMillis());
     }
 
     /**

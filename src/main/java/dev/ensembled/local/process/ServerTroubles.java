@@ -28,12 +28,13 @@ record ServerTroubles(ServerDirectory files, SlotState state) implements Diagnos
         if (server.isServing()) {
             return Optional.empty();
         }
-        Optional<Diagnosis> ofSync = state.running() ? Diagnosis.ofSync(recentLog(now), this) : Optional.empty();
+        Optional<Diagnosis> ofSync =
+                state.running() ? Diagnosis.ofSync(logSince(now.minus(RECENT)), this) : Optional.empty();
         return ofSync.or(() -> server.isNotServing() ? Optional.empty() : Diagnosis.ofExit(state.message(), this));
     }
 
-    private String recentLog(Instant now) {
-        String from = TIME.format(now.minus(RECENT));
+    String logSince(Instant start) {
+        String from = TIME.format(start);
         return (read(files.earlierTroubles()) + read(files.troubles()))
                 .lines()
                 .dropWhile(line -> !DATED.matcher(line).lookingAt() || line.compareTo(from) < 0)

@@ -127,6 +127,20 @@ public final class ClusterFaults {
         signal("CONT", processes(pod.uid(), SERVER));
     }
 
+    /** Delays each fsync of the server's transaction log, until the returned process is destroyed. Needs strace. */
+    public Process slowDisk(PodEvent pod, Duration delay) throws IOException {
+        return new ProcessBuilder(
+                        "strace",
+                        "--follow-forks",
+                        "--quiet=all",
+                        "--output=/dev/null",
+                        "--trace=fdatasync",
+                        "--inject=fdatasync:delay_enter=" + delay.toMillis() * 1000,
+                        "--attach=" + server(pod))
+                .inheritIO()
+                .start();
+    }
+
     /** Freezes the daemon in the pod with this UID. */
     public void pauseDaemon(String uid) {
         signal("STOP", processes(uid, DAEMON));

@@ -16,6 +16,7 @@ import dev.ensembled.e2e.harness.VolumeClaims;
 import dev.ensembled.e2e.walk.WalkSpec.Field;
 import dev.ensembled.reconciler.spec.model.Requests;
 import dev.ensembled.reconciler.spec.model.RollbackRequest;
+import dev.ensembled.reconciler.spec.model.VitalSign;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
@@ -24,6 +25,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -291,7 +293,7 @@ final class Subject implements AutoCloseable {
                         .equals(String.valueOf(resource.<Object>get("status", "observedGeneration")));
     }
 
-    /** Returns what is wrong after a round: lost writes, a shared lock, a pause that the fault does not explain, or leftover objects. */
+    /** Returns what is wrong after a round: lost writes, a shared lock, a pause that the fault does not explain, a false alarm, or leftover objects. */
     List<String> check(Instant start, Move move, Strike strike) {
         // The writes that are forgotten after a recovery would look like one long pause.
         boolean wasRestored = rolledBackTo.isPresent();
@@ -303,6 +305,9 @@ final class Subject implements AutoCloseable {
             journal.add(name() + ": longest pause " + Figures.seconds(clients.longestPauseSince(start)) + "; member "
                     + ensemble.status("leader") + " leads");
         }
+        Arrays.stream(VitalSign.values())
+                .filter(sign -> ensemble.condition(sign.condition()).equals("True"))
+                .forEach(sign -> found.add("false alarm: " + ensemble.message(sign.condition())));
         Leftovers leftovers = new Leftovers(stage, name(), spec);
         leftovers.deleteEmptiedLogVolumes();
         if (wasRestored) {

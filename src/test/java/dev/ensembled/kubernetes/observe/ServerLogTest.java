@@ -29,19 +29,6 @@ class ServerLogTest {
                 .contains(104_857_600L);
     }
 
-    @Test
-    void fullestVolumeCounts() {
-        assertThat(
-                        ServerLog.fullness(
-                                """
-                        ensembled: the volume at /data is 91 percent full
-                        ensembled: the volume at /datalog is 83 percent full
-                        2026-11-24 23:00:02 INFO ensembled: the volume at /data is 99 percent full
-                        """))
-                .contains(91);
-        assertThat(ServerLog.fullness("")).isEmpty();
-    }
-
     /** A fleet has thousands of pods, and the daemon sees all of them at once when it starts. */
     @Test
     void allPodsAreAskedAboutRarelyAndNotAtOnce() {

@@ -6,6 +6,7 @@ import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.history.History;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Rejections;
+import dev.ensembled.reconciler.report.PossibleCause;
 import dev.ensembled.reconciler.rollout.Decision;
 import dev.ensembled.reconciler.rollout.DueBackup;
 import dev.ensembled.reconciler.rollout.Gate;
@@ -375,6 +376,6 @@ public final class ReconcileCycle {
                     "the stored spec was edited; waiting for the Git source to restore the accepted spec",
                     Optional.empty());
         }
-        return decider.next(desired, observed, now);
+        return PossibleCause.addTo(decider.next(desired, observed, now), observed);
     }
 }

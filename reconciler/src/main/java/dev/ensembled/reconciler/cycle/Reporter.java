@@ -3,6 +3,7 @@ package dev.ensembled.reconciler.cycle;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.report.Events;
+import dev.ensembled.reconciler.report.PossibleCause;
 import dev.ensembled.reconciler.report.StatusReport;
 import dev.ensembled.reconciler.rollout.Decision;
 import dev.ensembled.reconciler.rollout.FailingSanityTest;
@@ -11,6 +12,7 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.FailedSanityTest;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import dev.ensembled.reconciler.state.PerEnsemble;
+import dev.ensembled.reconciler.vitals.Trends;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,12 +33,15 @@ final class Reporter {
     /** From when on another failure may be written. */
     private final PerEnsemble<Instant> failures;
 
+    private final PerEnsemble<Trends> trends;
+
     Reporter(EnsembleStore store, Clock clock) {
         this.store = store;
         this.clock = clock;
         this.written = store.inMemory().perEnsemble();
         this.announcedSteps = store.inMemory().perEnsemble();
         this.failures = store.inMemory().perEnsemble();
+        this.trends = store.inMemory().perEnsemble();
     }
 
     /** The last reported status: by this daemon, or by the one before it. */
@@ -46,7 +51,7 @@ final class Reporter {
 
     /** The status of an ensemble of which no replica has reported one yet; it is not written. */
     EnsembleStatus unreported(StoredEnsemble accepted, Desired desired, Observed observed, Decision decision) {
-        return status(accepted, accepted.status(), desired, observed, decision);
+        return StatusReport.of(accepted.status(), desired, observed, decision, accepted.source(), clock.instant());
     }
 
     /** Reports a decision without a step. */
@@ -127,7 +132,8 @@ final class Reporter {
         FailedSanityTest failed = test.failure(
                         before, failure.half() == Outcome.Half.WRITER, failure.refused(), clock.instant())
                 .orElseThrow();
-        Decision decision = FailingSanityTest.decision(desired, observed, failed, failure.reason(), clock.instant());
+        Decision decision = PossibleCause.addTo(
+                FailingSanityTest.decision(desired, observed, failed, failure.reason(), clock.instant()), observed);
         EnsembleStatus status = status(accepted, before, desired, observed, decision);
         EnsembleStatus remembering = status.withMemory(status.memory().failing(failed));
         write(accepted, remembering, false);
@@ -165,7 +171,10 @@ final class Reporter {
 
     private EnsembleStatus status(
             StoredEnsemble accepted, EnsembleStatus before, Desired desired, Observed observed, Decision decision) {
-        return StatusReport.of(before, desired, observed, decision, accepted.source(), clock.instant());
+        Instant now = clock.instant();
+        Trends updated = trends.getOrDefault(accepted.id(), Trends.NONE).after(observed, now);
+        trends.put(accepted.id(), updated);
+        return StatusReport.of(before, desired, observed, decision, accepted.source(), updated, now);
     }
 
     /** Writes the status, and returns true, unless it was written before. */

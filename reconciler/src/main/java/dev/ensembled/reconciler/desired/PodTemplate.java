@@ -31,7 +31,7 @@ import java.util.Optional;
  */
 record PodTemplate(Desired desired, ServerFiles files, Shape shape) {
     static final String SERVER = "zookeeper";
-    static final String FLAGS = "SERVER_JVMFLAGS";
+    static final String FLAGS = ServerMemory.FLAGS;
 
     /** Annotation for the cluster autoscaler, which removes no node with other local volumes. */
     private static final String DISPOSABLE = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes";

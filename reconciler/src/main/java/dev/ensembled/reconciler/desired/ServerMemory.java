@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The JVM flags of a server, and the memory that its container needs for them. */
-record ServerMemory(Jvm jvm) {
+public record ServerMemory(Jvm jvm) {
+    /** The environment variable that has the flags. */
+    public static final String FLAGS = "SERVER_JVMFLAGS";
+
     /**
      * Returns the flags; a later flag overrides an earlier one. A server that ran out of memory exits at once and
      * reports it, instead of running on partially. Peers resolve each other's names again every second: a restarted pod

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * What hosts a server: a pod, or a process of the local platform.
@@ -27,7 +28,8 @@ import java.util.Optional;
  * @param permit the start permit that was given to this instance, for a server without data of its own; empty if it has none
  * @param moved how many bytes its server has read, received and written since it was started; reported only while the
  *     server does not serve and still moves data, and only where the platform can report it
- * @param fullness how full the fullest of its volumes is, in percent; reported only while that is much
+ * @param diskReport how full and how slow its volumes are
+ * @param heapBytes the maximum heap with which its server was started; empty if that is not known
  * @param carriesPermit whether its metadata contains a start permit, which a backup would copy: its own, or one that was
  *     given to another instance
  * @param image of its server, as the platform names it; empty where the platform runs no images
@@ -54,7 +56,8 @@ public record Instance(
         Disk disk,
         Optional<StartPermit> permit,
         Optional<Long> moved,
-        Optional<Integer> fullness,
+        DiskReport diskReport,
+        Optional<Long> heapBytes,
         boolean carriesPermit,
         Optional<String> image,
         Optional<String> unresolvedName,
@@ -170,6 +173,8 @@ public record Instance(
 
     /** Builds an instance; each method sets the component of that name. */
     public static final class Builder {
+        private static final Pattern MAX_HEAP = Pattern.compile("-Xmx([1-9][0-9]{0,11})([kKmMgG]?)(?!\\S)");
+
         private String name;
         private String uid;
         private String version = "";
@@ -187,7 +192,8 @@ public record Instance(
         private Disk disk = Disk.FINE;
         private Optional<StartPermit> permit = Optional.empty();
         private Optional<Long> moved = Optional.empty();
-        private Optional<Integer> fullness = Optional.empty();
+        private DiskReport diskReport = DiskReport.NOTHING;
+        private Optional<Long> heapBytes = Optional.empty();
         private boolean carriesPermit = false;
         private Optional<String> image = Optional.empty();
         private Optional<String> unresolvedName = Optional.empty();
@@ -217,7 +223,8 @@ public record Instance(
             disk = instance.disk;
             permit = instance.permit;
             moved = instance.moved;
-            fullness = instance.fullness;
+            diskReport = instance.diskReport;
+            heapBytes = instance.heapBytes;
             carriesPermit = instance.carriesPermit;
             image = instance.image;
             unresolvedName = instance.unresolvedName;
@@ -299,8 +306,23 @@ public record Instance(
             return this;
         }
 
-        public Builder fullness(Optional<Integer> percent) {
-            fullness = percent;
+        public Builder diskReport(DiskReport value) {
+            diskReport = value;
+            return this;
+        }
+
+        /** Sets the heap from the options of the JVM, of which the last {@code -Xmx} counts. */
+        public Builder heapOf(String jvmOptions) {
+            heapBytes = MAX_HEAP.matcher(jvmOptions)
+                    .results()
+                    .map(size -> Long.parseLong(size.group(1))
+                            << switch (size.group(2)) {
+                                case "k", "K" -> 10;
+                                case "m", "M" -> 20;
+                                case "g", "G" -> 30;
+                                default -> 0;
+                            })
+                    .reduce((earlier, later) -> later);
             return this;
         }
 
@@ -348,7 +370,8 @@ public record Instance(
                     disk,
                     permit,
                     moved,
-                    fullness,
+                    diskReport,
+                    heapBytes,
                     carriesPermit,
                     image,
                     unresolvedName,

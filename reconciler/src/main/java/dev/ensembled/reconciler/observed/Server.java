@@ -25,7 +25,7 @@ public sealed interface Server {
      * @param syncedObservers observers that follow it in sync; reported only by a leader, 0 otherwise
      * @param learners servers that are connected to it as learners, in sync or not; reported only by a leader, 0
      *     otherwise
-     * @param dataBytes the approximate size of its data in bytes
+     * @param load the size of its data, and its counters
      * @param since the time since which it has served in this role
      * @param version of the server's software, such as 3.9.5
      * @param settings its configuration as it reports it, by the keys of zoo.cfg
@@ -37,7 +37,7 @@ public sealed interface Server {
             int syncedFollowers,
             int syncedObservers,
             int learners,
-            long dataBytes,
+            Load load,
             Instant since,
             String version,
             Map<String, String> settings)
@@ -46,10 +46,55 @@ public sealed interface Server {
             settings = Map.copyOf(settings);
         }
 
+        /** Creates the state of a server that reports no counters. */
+        public Serving(
+                Role role,
+                long zxid,
+                Membership membership,
+                int syncedFollowers,
+                int syncedObservers,
+                int learners,
+                long dataBytes,
+                Instant since,
+                String version,
+                Map<String, String> settings) {
+            this(
+                    role,
+                    zxid,
+                    membership,
+                    syncedFollowers,
+                    syncedObservers,
+                    learners,
+                    Load.ofData(dataBytes),
+                    since,
+                    version,
+                    settings);
+        }
+
         /** Returns the same state with another membership. */
         public Serving with(Membership other) {
             return new Serving(
-                    role, zxid, other, syncedFollowers, syncedObservers, learners, dataBytes, since, version, settings);
+                    role, zxid, other, syncedFollowers, syncedObservers, learners, load, since, version, settings);
+        }
+
+        /** Returns the same state with this load. */
+        public Serving with(Load measured) {
+            return new Serving(
+                    role,
+                    zxid,
+                    membership,
+                    syncedFollowers,
+                    syncedObservers,
+                    learners,
+                    measured,
+                    since,
+                    version,
+                    settings);
+        }
+
+        /** The approximate size of its data in bytes. */
+        public long dataBytes() {
+            return load.dataBytes();
         }
 
         /** The version of the committed membership that it uses. */

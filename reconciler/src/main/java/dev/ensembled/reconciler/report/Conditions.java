@@ -1,6 +1,5 @@
 package dev.ensembled.reconciler.report;
 
-import dev.ensembled.reconciler.observed.CertificateInUse;
 import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Observed;
@@ -17,6 +16,8 @@ import dev.ensembled.reconciler.spec.model.BackupStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
+import dev.ensembled.reconciler.spec.model.VitalSign;
+import dev.ensembled.reconciler.vitals.Examination;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,21 +30,18 @@ import java.util.stream.Stream;
 /**
  * The conditions as kstatus defines them: Ready when all is as wanted and the sanity test has passed, Reconciling while
  * a step is taken or a gate is closed, Stalled when a person must act. Available is independent of these: whether
- * clients are served at the moment. RemovalPending is there only while a removal waits for a confirmation, and
- * CertificateExpiring only while a certificate has to be renewed, VolumeFilling only while a volume is almost full, and BackupFailing
+ * clients are served at the moment. RemovalPending is there only while a removal waits for a confirmation, the
+ * condition of a {@link VitalSign} only while it has a finding, and BackupFailing
  * only while there is no backup that should be there. ChangeRejected and ReleasePending are there while a change is blocked,
- * whatever is repaired meanwhile. Stopped is there while a stop is held, and from a stop on; a stopped ensemble is Ready, and needs neither certificates
+ * whatever is repaired meanwhile. Stopped is there while a stop is held, and from a stop on; a stopped ensemble is Ready, and has neither findings
  * nor backups. FaultTolerant is there while a voter has a node.
  */
 final class Conditions {
-    static final String CERTIFICATE_EXPIRING = "CertificateExpiring";
-    static final String VOLUME_FILLING = "VolumeFilling";
     static final String BACKUP_FAILING = "BackupFailing";
     static final String CHANGE_REJECTED = "ChangeRejected";
 
     private static final String STOPPED = EnsembleStatus.STOPPED;
     private static final String NOT_STOPPED = "NotStopped";
-    private static final int ALMOST_FULL_PERCENT = 95;
 
     private final List<Condition> before;
     private final long generation;
@@ -63,10 +61,10 @@ final class Conditions {
     List<Condition> of(
             Situation situation,
             Decision decision,
+            Examination examination,
             Optional<SourceStatus> source,
             Optional<BackupSpec> schedule,
             BackupStatus backups) {
-        Observed observed = situation.observed();
         Optional<Text> rejected = Rejection.stalling(situation).map(rejection -> rejection.accept(TEXT));
         Text text = decision.accept(TEXT);
         List<Condition> conditions =
@@ -81,14 +79,25 @@ final class Conditions {
         source.filter(one -> one.removal() != null)
                 .map(one -> condition("RemovalPending", true, "ConfirmationRequired", one.message()))
                 .ifPresent(conditions::add);
-        expiring(observed.certificates()).filter(expires -> runs).ifPresent(conditions::add);
-        filling(observed.members()).ifPresent(conditions::add);
+        if (runs) {
+            conditions.addAll(findings(examination));
+        }
         Optional<Instant> started = stopped.filter(Conditions::followsAStop)
                 .map(condition -> Instant.parse(condition.lastTransitionTime()));
         schedule.filter(spec -> runs)
                 .flatMap(spec -> failing(spec, backups, started))
                 .ifPresent(conditions::add);
         return List.copyOf(conditions);
+    }
+
+    private List<Condition> findings(Examination examination) {
+        return Arrays.stream(VitalSign.values())
+                .flatMap(
+                        sign -> examination
+                                .of(sign)
+                                .map(found -> condition(sign.condition(), true, found.reason(), found.message()))
+                                .stream())
+                .toList();
     }
 
     /** The conditions without an observation: those that only an observation changes stay as they were. */
@@ -176,32 +185,6 @@ final class Conditions {
                     since,
                     generation);
         });
-    }
-
-    /** The reason changes when the first certificate expires. */
-    private Optional<Condition> expiring(List<CertificateInUse> certificates) {
-        Instant at = Instant.parse(now);
-        List<CertificateInUse> overdue = certificates.stream()
-                .filter(certificate -> certificate.isOverdue(at))
-                .toList();
-        boolean expired = overdue.stream().anyMatch(certificate -> certificate.hasExpired(at));
-        String message =
-                overdue.stream().map(certificate -> certificate.problem(at)).collect(Collectors.joining("; "));
-        return overdue.isEmpty()
-                ? Optional.empty()
-                : Optional.of(condition(CERTIFICATE_EXPIRING, true, expired ? "Expired" : "ExpiresSoon", message));
-    }
-
-    /** All members have the same data, so their volumes fill together. */
-    private Optional<Condition> filling(List<Member> members) {
-        return members.stream()
-                .flatMap(member -> member.instance().flatMap(Instance::fullness).stream())
-                .max(Integer::compare)
-                .map(percent -> condition(
-                        VOLUME_FILLING,
-                        true,
-                        percent < ALMOST_FULL_PERCENT ? "FillingUp" : "AlmostFull",
-                        "a volume is " + percent + " % full: make it larger, before servers end"));
     }
 
     /**

@@ -10,8 +10,11 @@ import dev.ensembled.reconciler.spec.model.Backup;
 import dev.ensembled.reconciler.spec.model.BackupStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
+import dev.ensembled.reconciler.spec.model.VitalSign;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -113,13 +116,16 @@ public final class Events {
 
     /** The events of what is independent of the rollout, and was not in the previous status. */
     public static List<EnsembleEvent> ofConditions(EnsembleStatus before, EnsembleStatus now) {
-        return Stream.of(
-                        ofCondition(Conditions.CERTIFICATE_EXPIRING, "Certificate", before, now),
-                        ofCondition(Conditions.VOLUME_FILLING, "Volume", before, now),
-                        ofCondition(Conditions.BACKUP_FAILING, "Backup", before, now),
-                        ofBackups(before, now))
-                .flatMap(List::stream)
-                .toList();
+        Stream<List<EnsembleEvent>> findings = Arrays.stream(VitalSign.values())
+                .map(sign -> ofCondition(sign.condition(), eventPrefix(sign), before, now));
+        Stream<List<EnsembleEvent>> backups =
+                Stream.of(ofCondition(Conditions.BACKUP_FAILING, "Backup", before, now), ofBackups(before, now));
+        return Stream.concat(findings, backups).flatMap(List::stream).toList();
+    }
+
+    /** With the reason of the condition, this gives event reasons such as CertificateExpired and HeapFillingUp. */
+    private static String eventPrefix(VitalSign sign) {
+        return Conditions.camelCase(sign.name().toLowerCase(Locale.ROOT));
     }
 
     /** A newer backup than before; not those that are found when the spec begins to ask for them. */

@@ -22,6 +22,8 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.VolumeSizes;
 import dev.ensembled.reconciler.spec.model.Requests;
 import dev.ensembled.reconciler.spec.model.RollbackRequest;
+import dev.ensembled.reconciler.vitals.Examination;
+import dev.ensembled.reconciler.vitals.Trends;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
@@ -40,14 +42,17 @@ public final class StatusReport {
     private final Observed observed;
     private final Decision decision;
     private final Situation situation;
+    private final Examination examination;
     private final String now;
 
-    private StatusReport(EnsembleStatus before, Desired desired, Observed observed, Decision decision, Instant now) {
+    private StatusReport(
+            EnsembleStatus before, Desired desired, Observed observed, Decision decision, Trends trends, Instant now) {
         this.before = before;
         this.desired = desired;
         this.observed = observed;
         this.decision = decision;
         this.situation = Situation.of(desired, observed, now);
+        this.examination = new Examination(desired.spec(), observed.withStatus(before), trends, now);
         this.now = time(now);
     }
 
@@ -64,9 +69,21 @@ public final class StatusReport {
             Observed observed,
             Decision decision,
             Optional<SourceStatus> source,
+            Trends trends,
             Instant now) {
-        return new StatusReport(before, desired, observed, decision, now)
+        return new StatusReport(before, desired, observed, decision, trends, now)
                 .status(desired.generation(), source.orElse(null));
+    }
+
+    /** Returns the status that a single observation shows. */
+    public static EnsembleStatus of(
+            EnsembleStatus before,
+            Desired desired,
+            Observed observed,
+            Decision decision,
+            Optional<SourceStatus> source,
+            Instant now) {
+        return of(before, desired, observed, decision, source, Trends.NONE, now);
     }
 
     /**
@@ -112,6 +129,7 @@ public final class StatusReport {
                         .of(
                                 situation,
                                 decision,
+                                examination,
                                 Optional.ofNullable(source),
                                 Optional.ofNullable(desired.spec().backup()),
                                 Optional.ofNullable(backup()).orElse(BackupStatus.NONE)),

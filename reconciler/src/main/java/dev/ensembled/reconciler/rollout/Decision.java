@@ -30,6 +30,11 @@ public sealed interface Decision {
         return false;
     }
 
+    /** Returns this decision with a different reason, if it waits or stalls at a gate. */
+    default Decision withReason(String other) {
+        return this;
+    }
+
     /** What is done for each kind of decision. */
     interface Visitor<T> {
         T visit(Act decision);
@@ -67,6 +72,10 @@ public sealed interface Decision {
      * @param until when the gate may open by the passing of time alone
      */
     record Wait(Gate gate, String reason, Optional<Instant> until) implements Decision {
+        @Override
+        public Decision withReason(String other) {
+            return new Wait(gate, other, until);
+        }
 
         @Override
         public <T> T accept(Visitor<T> visitor) {
@@ -81,6 +90,11 @@ public sealed interface Decision {
 
     /** A person must act, or push: no healthy member is restarted until then. */
     record Stalled(Gate gate, String reason) implements Decision {
+        @Override
+        public Decision withReason(String other) {
+            return new Stalled(gate, other);
+        }
+
         @Override
         public boolean isStalled() {
             return true;

@@ -1,0 +1,71 @@
+package dev.ensembled.reconciler.report;
+
+import dev.ensembled.reconciler.observed.Instance;
+import dev.ensembled.reconciler.observed.Observed;
+import dev.ensembled.reconciler.rollout.Decision;
+import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
+import dev.ensembled.reconciler.spec.model.VitalSign;
+import dev.ensembled.reconciler.vitals.Finding;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.Set;
+
+/** Puts a current finding in front of the reason for a failure, where that reason would otherwise have to guess. */
+public final class PossibleCause {
+    /** The gates that report a symptom. Others, such as member-image, know their cause. */
+    private static final Set<Gate> SYMPTOMS = EnumSet.of(
+            Gate.UNKNOWN_MEMBER,
+            Gate.MEMBER_DOWN,
+            Gate.ONE_LEADER,
+            Gate.SANITY_TEST,
+            Gate.MEMBER_CRASHING,
+            Gate.MEMBER_NOT_LISTENING,
+            Gate.MEMBER_NOT_SERVING,
+            Gate.MEMBER_NOT_READY,
+            Gate.REPLACEMENT_QUORUM,
+            Gate.REPLACEMENT_SANITY_TEST);
+
+    private PossibleCause() {}
+
+    /** Returns the same decision, with the first finding of the last status that can explain it. */
+    public static Decision addTo(Decision decision, Observed observed) {
+        return decision.closedGate()
+                .filter(gate -> SYMPTOMS.contains(gate) && isFailure(decision, gate, observed))
+                .filter(gate -> !isDiagnosed(observed))
+                .flatMap(gate -> cause(observed))
+                .map(cause ->
+                        decision.withReason("possible cause: " + cause.message() + ". Symptom: " + decision.reason()))
+                .orElse(decision);
+    }
+
+    /** Waiting for one member is part of every rolling restart. */
+    private static boolean isFailure(Decision decision, Gate gate, Observed observed) {
+        return decision.isStalled()
+                || gate == Gate.SANITY_TEST
+                || observed.leader().isEmpty();
+    }
+
+    private static boolean isDiagnosed(Observed observed) {
+        return observed.members().stream()
+                .anyMatch(
+                        member -> member.instance().flatMap(Instance::diagnosis).isPresent());
+    }
+
+    private static Optional<Condition> cause(Observed observed) {
+        return Arrays.stream(VitalSign.values())
+                .flatMap(sign ->
+                        observed.status().condition(sign.condition()).filter(found -> doesHarm(sign, found)).stream())
+                .findFirst();
+    }
+
+    private static boolean doesHarm(VitalSign sign, Condition finding) {
+        return switch (sign) {
+            case CERTIFICATE -> finding.reason().equals(Finding.EXPIRED);
+            case VOLUME -> finding.reason().equals(Finding.ALMOST_FULL);
+            case DISK, HEAP, CONNECTIONS, BACKLOG, ELECTIONS -> true;
+            case ZXID -> false;
+        };
+    }
+}

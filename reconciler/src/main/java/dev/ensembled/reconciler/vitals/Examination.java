@@ -1,0 +1,259 @@
+package dev.ensembled.reconciler.vitals;
+
+import dev.ensembled.reconciler.observed.CertificateInUse;
+import dev.ensembled.reconciler.observed.DiskReport;
+import dev.ensembled.reconciler.observed.Instance;
+import dev.ensembled.reconciler.observed.Load;
+import dev.ensembled.reconciler.observed.Member;
+import dev.ensembled.reconciler.observed.Observed;
+import dev.ensembled.reconciler.observed.Server.Serving;
+import dev.ensembled.reconciler.spec.model.EnsembleSpec;
+import dev.ensembled.reconciler.spec.model.VitalSign;
+import dev.ensembled.reconciler.spec.validation.pod.ContainerMemory;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+
+/**
+ * Checks the {@linkplain VitalSign vital signs} of an ensemble against their {@link Limits}.
+ *
+ * <p>Findings do not flap. A sign that is already reported has a lower limit, and its finding is kept while the evidence is too thin to
+ * clear it.
+ *
+ * @param observed with the status that was reported last
+ * @param trends up to and including this observation
+ */
+public record Examination(EnsembleSpec spec, Observed observed, Trends trends, Instant now) {
+    // Measured with ZooKeeper 3.9 (docs/performance.md#heap). An idle server needs the base for itself and its garbage.
+    private static final long BASE_HEAP_BYTES = 8L << 20;
+    private static final long BYTES_PER_ZNODE = 430;
+    private static final long BYTES_PER_WATCH = 280;
+    private static final long COPIES_OF_A_CACHED_WRITE = 2;
+
+    private static final long ZXIDS_PER_EPOCH = 1L << Integer.SIZE;
+
+    /** Returns the finding for a sign; empty if the sign is fine. */
+    public Optional<Finding> of(VitalSign sign) {
+        Optional<Finding> reported = observed.status()
+                .condition(sign.condition())
+                .map(condition -> new Finding(condition.reason(), condition.message()));
+        boolean isReported = reported.isPresent();
+        Optional<Finding> whileNothingServes =
+                reported.filter(finding -> observed.members().stream().noneMatch(Member::serves));
+        Optional<Finding> untilConclusive = reported.filter(finding -> !trends.isConclusive(now));
+        return switch (sign) {
+            case CERTIFICATE -> certificates();
+            case VOLUME -> volumes(reported).or(() -> untilConclusive).or(() -> whileNothingServes);
+            case DISK -> fsyncs(isReported ? 1 : Limits.READINGS).or(() -> untilConclusive);
+            case HEAP -> heap(reported).or(() -> untilConclusive).or(() -> whileNothingServes);
+            case CONNECTIONS ->
+                connections(isReported ? 1 : Limits.REJECTED_CONNECTIONS).or(() -> untilConclusive);
+            case BACKLOG -> backlog().or(() -> untilConclusive);
+            case ELECTIONS -> elections(reported).or(() -> untilConclusive);
+            case ZXID -> zxid().or(() -> whileNothingServes);
+        };
+    }
+
+    private Optional<Finding> certificates() {
+        List<CertificateInUse> overdue = observed.certificates().stream()
+                .filter(certificate -> certificate.isOverdue(now))
+                .toList();
+        boolean expired = overdue.stream().anyMatch(certificate -> certificate.hasExpired(now));
+        String message =
+                overdue.stream().map(certificate -> certificate.problem(now)).collect(Collectors.joining("; "));
+        return overdue.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Finding(expired ? Finding.EXPIRED : "ExpiresSoon", message));
+    }
+
+    private Optional<Finding> volumes(Optional<Finding> reported) {
+        Level level = new Level(Limits.VOLUME_PERCENT, Limits.VOLUME_ALMOST_FULL_PERCENT, reported);
+        return above(level.limit(), member -> diskReport(member).percent()).map(found -> {
+            DiskReport fullest = diskReport(found.worst());
+            boolean ofLog = spec.storage().log() != null && fullest.logPercent() > fullest.dataPercent();
+            return new Finding(
+                    level.reason(found.value()),
+                    "%s: the %s volume is %d %% full (limit %d %%). %s"
+                            .formatted(
+                                    found.names(),
+                                    ofLog ? "log" : "data",
+                                    found.value(),
+                                    Limits.VOLUME_PERCENT,
+                                    Remedies.largerVolume(spec, ofLog)));
+        });
+    }
+
+    /** A server that keeps losing its quorum answers no {@code mntr}, but logs each slow fsync. */
+    private Optional<Finding> fsyncs(int readings) {
+        return above(Limits.FSYNC.toMillis(), member -> {
+                    Episode counted = episode(member, MemberTrend::slowFsyncs);
+                    List<Long> logged = diskReport(member).slowFsyncMillis().stream()
+                            .filter(millis -> millis >= Limits.FSYNC.toMillis())
+                            .toList();
+                    return Math.max(
+                            counted.count() >= readings ? counted.worst() : 0,
+                            logged.size() >= readings ? Collections.max(logged) : 0);
+                })
+                .map(found -> new Finding(
+                        "SlowFsync",
+                        String.format(
+                                Locale.ROOT,
+                                "%s: the disk is slow, an fsync takes up to %.1f s (limit %d s). %s",
+                                found.names(),
+                                found.value() / 1000.0,
+                                Limits.FSYNC.toSeconds(),
+                                Remedies.fasterDisk(spec))));
+    }
+
+    /** The heap in use is mostly garbage, so the live data is estimated instead. */
+    private Optional<Finding> heap(Optional<Finding> reported) {
+        Level level = new Level(Limits.HEAP_PERCENT, Limits.HEAP_ALMOST_FULL_PERCENT, reported);
+        return above(level.limit(), member -> 100 * liveBytes(member) / heapBytes(member))
+                .map(found -> {
+                    Member worst = found.worst();
+                    return new Finding(
+                            level.reason(found.value()),
+                            "%s: znodes, watches and recent writes take about %d %% of the %d MiB heap (limit %d %%). %s"
+                                    .formatted(
+                                            found.names(),
+                                            found.value(),
+                                            heapBytes(worst) >> 20,
+                                            Limits.HEAP_PERCENT,
+                                            Remedies.largerHeap(Math.max(heapBytes(worst), liveBytes(worst)))));
+                });
+    }
+
+    private long liveBytes(Member member) {
+        if (!member.serves()) {
+            return 0;
+        }
+        Load load = member.server().serving().orElseThrow().load();
+        long cachedWrites = trends.of(member).map(MemberTrend::cachedWriteBytes).orElse(0L);
+        return BASE_HEAP_BYTES
+                + load.dataBytes()
+                + load.znodes() * BYTES_PER_ZNODE
+                + load.watches() * BYTES_PER_WATCH
+                + cachedWrites * COPIES_OF_A_CACHED_WRITE;
+    }
+
+    /** The spec may already have a larger heap that the server has not been restarted with. */
+    private long heapBytes(Member member) {
+        return member.instance()
+                .flatMap(Instance::heapBytes)
+                .orElseGet(() -> (long) ContainerMemory.heapMiB(spec.jvm().heap()) << 20);
+    }
+
+    private Optional<Finding> connections(int limit) {
+        return above(limit, member -> episode(member, MemberTrend::rejections).count())
+                .map(found -> new Finding(
+                        "AtLimit",
+                        "%s: %d client connections were rejected at a connection limit (limit %d). %s"
+                                .formatted(
+                                        found.names(),
+                                        found.value(),
+                                        Limits.REJECTED_CONNECTIONS,
+                                        Remedies.moreConnections(spec))));
+    }
+
+    private Optional<Finding> backlog() {
+        return above(Limits.BACKLOG_REQUESTS, member -> {
+                    Episode backlog = episode(member, MemberTrend::backlog);
+                    return backlog.count() >= Limits.READINGS ? backlog.worst() : 0;
+                })
+                .map(found -> new Finding(
+                        "Persistent",
+                        "%s: up to %d requests are queued, and wait for more than %d s (limit %d requests). %s"
+                                .formatted(
+                                        found.names(),
+                                        found.value(),
+                                        Limits.BACKLOG_WAIT.toSeconds(),
+                                        Limits.BACKLOG_REQUESTS,
+                                        Remedies.lessLoad())));
+    }
+
+    /** The count starts again when a pod is replaced, so a reported finding keeps its message until the count is back at the limit. */
+    private Optional<Finding> elections(Optional<Finding> reported) {
+        long count = trends.elections().at(now).count();
+        if (count < Limits.ELECTIONS) {
+            return reported.filter(finding -> count > 0);
+        }
+        return observed.leader()
+                .map(leader -> new Finding(
+                        "Repeated",
+                        "member %d leads after %d elections in a row, although no pod was replaced (limit %d). %s"
+                                .formatted(leader.id(), count, Limits.ELECTIONS, Remedies.steadierLeader(spec))))
+                .or(() -> reported);
+    }
+
+    /** All members share the leader's counter. */
+    private Optional<Finding> zxid() {
+        return observed.members().stream()
+                .filter(Member::serves)
+                .max(Comparator.comparing(Examination::zxid))
+                .flatMap(newest -> {
+                    long percent = 100 * (zxid(newest) % ZXIDS_PER_EPOCH) / ZXIDS_PER_EPOCH;
+                    return percent < Limits.ZXID_PERCENT
+                            ? Optional.empty()
+                            : Optional.of(new Finding(
+                                    "NearRollover",
+                                    "member %d has used %d %% of the zxids of its epoch (limit %d %%). %s"
+                                            .formatted(
+                                                    observed.leader()
+                                                            .orElse(newest)
+                                                            .id(),
+                                                    percent,
+                                                    Limits.ZXID_PERCENT,
+                                                    Remedies.newEpoch(Trends.epoch(zxid(newest))))));
+                });
+    }
+
+    private static long zxid(Member member) {
+        return member.server().serving().map(Serving::zxid).orElse(0L);
+    }
+
+    private Episode episode(Member member, Function<MemberTrend, Episode> kind) {
+        return trends.of(member).map(kind).orElse(Episode.NONE).at(now);
+    }
+
+    private static DiskReport diskReport(Member member) {
+        return member.instance().map(Instance::diskReport).orElse(DiskReport.NOTHING);
+    }
+
+    private Optional<Excess> above(long limit, ToLongFunction<Member> measure) {
+        List<Member> members = observed.members().stream()
+                .filter(member -> measure.applyAsLong(member) >= limit)
+                .toList();
+        return members.stream()
+                .max(Comparator.comparingLong(measure))
+                .map(worst -> new Excess(members, worst, measure.applyAsLong(worst)));
+    }
+
+    /** The members at or above a limit, and the highest value among them. */
+    private record Excess(List<Member> members, Member worst, long value) {
+        String names() {
+            return members.stream()
+                    .map(member -> Integer.toString(member.id()))
+                    .collect(Collectors.joining(", ", members.size() == 1 ? "member " : "members ", ""));
+        }
+    }
+
+    /** The two limits of something that fills up, in percent. A limit that has been crossed is lowered. */
+    private record Level(int filling, int almostFull, Optional<Finding> reported) {
+        int limit() {
+            return reported.isPresent() ? filling - Limits.HYSTERESIS_PERCENT : filling;
+        }
+
+        String reason(long percent) {
+            boolean wasAlmostFull = reported.map(Finding::reason).equals(Optional.of(Finding.ALMOST_FULL));
+            return percent >= almostFull - (wasAlmostFull ? Limits.HYSTERESIS_PERCENT : 0)
+                    ? Finding.ALMOST_FULL
+                    : "FillingUp";
+        }
+    }
+}

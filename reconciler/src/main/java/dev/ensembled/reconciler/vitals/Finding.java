@@ -1,0 +1,12 @@
+package dev.ensembled.reconciler.vitals;
+
+/**
+ * A vital sign that is beyond its limit.
+ *
+ * @param reason of the condition; users are notified again when the reason changes
+ * @param message the members, the measured value, the limit and a remedy
+ */
+public record Finding(String reason, String message) {
+    public static final String EXPIRED = "Expired";
+    public static final String ALMOST_FULL = "AlmostFull";
+}

@@ -1,0 +1,94 @@
+package dev.ensembled.reconciler.vitals;
+
+import dev.ensembled.reconciler.observed.Instance;
+import dev.ensembled.reconciler.observed.Member;
+import dev.ensembled.reconciler.observed.Observed;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * What a series of observations shows about an ensemble. It is kept in memory only: after a restart of the daemon, the findings in the
+ * status remain until the new series is {@linkplain #isConclusive conclusive}.
+ */
+public final class Trends {
+    /** Nothing is known beyond the current observation. */
+    public static final Trends NONE = new Trends(0, Instant.EPOCH, 0, Episode.NONE, Map.of());
+
+    /** An election this soon after a pod was replaced or the membership changed is part of that change. */
+    private static final Duration AFTERMATH = Duration.ofSeconds(30);
+
+    /** Identifies the instances and the membership. */
+    private final int lineup;
+
+    private final Instant lineupSince;
+    private final long epoch;
+    private final Episode elections;
+    private final Map<Integer, MemberTrend> members;
+
+    private Trends(int lineup, Instant lineupSince, long epoch, Episode elections, Map<Integer, MemberTrend> members) {
+        this.lineup = lineup;
+        this.lineupSince = lineupSince;
+        this.epoch = epoch;
+        this.elections = elections;
+        this.members = Map.copyOf(members);
+    }
+
+    /** Returns the trends with one more observation. */
+    public Trends after(Observed observed, Instant now) {
+        int seen = lineup(observed);
+        long current = observed.leader()
+                .flatMap(leader -> leader.server().serving())
+                .map(leader -> epoch(leader.zxid()))
+                .orElse(epoch);
+        if (seen != lineup) {
+            return new Trends(seen, now, current, Episode.NONE, membersAfter(observed, now));
+        }
+        boolean unexplained = epoch != 0 && current > epoch && now.isAfter(lineupSince.plus(AFTERMATH));
+        Episode counted = unexplained ? elections.plus(1, 0, now) : elections;
+        return new Trends(lineup, lineupSince, Math.max(epoch, current), counted, membersAfter(observed, now));
+    }
+
+    private Map<Integer, MemberTrend> membersAfter(Observed observed, Instant now) {
+        Map<Integer, MemberTrend> next = new HashMap<>();
+        for (Member member : observed.members()) {
+            Optional<MemberTrend> known = of(member);
+            member.server()
+                    .serving()
+                    .map(server -> known.map(trend -> trend.after(server, now))
+                            .orElseGet(() -> MemberTrend.first(server, now)))
+                    .or(() -> known)
+                    .ifPresent(trend -> next.put(member.id(), trend));
+        }
+        return next;
+    }
+
+    private static int lineup(Observed observed) {
+        return Objects.hash(
+                observed.status().configVersion(),
+                observed.members().stream()
+                        .flatMap(member -> member.instance().map(Instance::uid).stream())
+                        .toList());
+    }
+
+    static long epoch(long zxid) {
+        return zxid >>> Integer.SIZE;
+    }
+
+    Optional<MemberTrend> of(Member member) {
+        return Optional.ofNullable(members.get(member.id()));
+    }
+
+    /** The elections that no replaced pod and no reconfiguration explains. */
+    Episode elections() {
+        return elections;
+    }
+
+    /** Whether the same servers have been watched for long enough to conclude that a problem is gone. */
+    boolean isConclusive(Instant now) {
+        return !now.isBefore(lineupSince.plus(Episode.QUIET));
+    }
+}

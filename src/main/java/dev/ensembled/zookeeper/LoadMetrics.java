@@ -1,0 +1,88 @@
+package dev.ensembled.zookeeper;
+
+import dev.ensembled.reconciler.observed.Load;
+import dev.ensembled.reconciler.observed.Load.Total;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/**
+ * Collects a server's {@link Load} from the lines of {@code mntr}, as they arrive: the writes are reported for each top-level znode, so their
+ * lines are summed and not kept. ZooKeeper's default metrics provider and the one for Prometheus name summaries differently.
+ */
+final class LoadMetrics {
+    private static final Pattern FILE_SIZE = Pattern.compile("(?m)^data(?:Dir|Log)Size=([0-9]{1,15})$");
+
+    private enum Metric {
+        DATA_BYTES,
+        ZNODES,
+        WATCHES,
+        OUTSTANDING,
+        RESPONSES,
+        REJECTED,
+        FSYNCS,
+        FSYNC_MILLIS,
+        WRITES,
+        WRITE_BYTES,
+        OTHER
+    }
+
+    private final Map<Metric, Long> values = new EnumMap<>(Metric.class);
+
+    /** Takes one line, with its end. */
+    void add(String line) {
+        int tab = line.indexOf('\t');
+        Metric metric = tab < 0 ? Metric.OTHER : metric(line.substring(0, tab));
+        if (metric != Metric.OTHER) {
+            ServerResponses.number(line.substring(tab + 1).strip())
+                    .ifPresent(value -> values.merge(metric, value, Long::sum));
+        }
+    }
+
+    private static Metric metric(String name) {
+        return switch (name) {
+            case "zk_approximate_data_size" -> Metric.DATA_BYTES;
+            case "zk_znode_count" -> Metric.ZNODES;
+            case "zk_watch_count" -> Metric.WATCHES;
+            case "zk_outstanding_requests" -> Metric.OUTSTANDING;
+            case "zk_packets_sent" -> Metric.RESPONSES;
+            case "zk_connection_rejected" -> Metric.REJECTED;
+            case "zk_cnt_fsynctime", "zk_fsynctime_count" -> Metric.FSYNCS;
+            case "zk_sum_fsynctime", "zk_fsynctime_sum" -> Metric.FSYNC_MILLIS;
+            default -> writes(name);
+        };
+    }
+
+    private static Metric writes(String name) {
+        boolean ofDefaultProvider = name.endsWith("_write_per_namespace");
+        if (name.startsWith(ofDefaultProvider ? "zk_cnt_" : "zk_write_per_namespace_count{")) {
+            return Metric.WRITES;
+        }
+        return name.startsWith(ofDefaultProvider ? "zk_sum_" : "zk_write_per_namespace_sum{")
+                ? Metric.WRITE_BYTES
+                : Metric.OTHER;
+    }
+
+    /** @param conf the server's answer to {@code conf}, which has the size of its files */
+    Load load(String conf) {
+        long fileBytes = FILE_SIZE
+                .matcher(conf)
+                .results()
+                .mapToLong(size -> Long.parseLong(size.group(1)))
+                .sum();
+        return new Load(
+                get(Metric.DATA_BYTES),
+                fileBytes,
+                get(Metric.ZNODES),
+                get(Metric.WATCHES),
+                get(Metric.OUTSTANDING),
+                get(Metric.RESPONSES),
+                get(Metric.REJECTED),
+                new Total(get(Metric.FSYNCS), get(Metric.FSYNC_MILLIS)),
+                new Total(get(Metric.WRITES), get(Metric.WRITE_BYTES)));
+    }
+
+    private long get(Metric metric) {
+        return values.getOrDefault(metric, 0L);
+    }
+}
