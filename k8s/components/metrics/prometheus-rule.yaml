@@ -142,6 +142,73 @@ spec:
               same data, so their volumes fill together, and a server ends when its volume is full.
             runbook: docs/runbooks/EnsembleVolumeFills.md
 
+        # The daemon applies the thresholds of these findings (docs/troubleshooting.md, "Vital signs"), so the alerts wait only briefly.
+        - alert: EnsembleDiskSlow
+          expr: max by (ensemble_namespace, ensemble) (ensembled_ensemble_condition{type="DiskSlow"}) == 1
+          for: 1m
+          labels: {severity: warning}
+          annotations:
+            summary: "A disk of {{ $labels.ensemble_namespace }}/{{ $labels.ensemble }} is slow"
+            description: >-
+              The condition DiskSlow of {{ $labels.ensemble_namespace }}/{{ $labels.ensemble }} is True. Every write waits for an
+              fsync on a quorum, and a stalled disk can cause an election.
+            runbook: docs/runbooks/EnsembleDiskSlow.md
+
+        - alert: EnsembleHeapFills
+          expr: max by (ensemble_namespace, ensemble) (ensembled_ensemble_condition{type="HeapFilling"}) == 1
+          for: 1m
+          labels: {severity: warning}
+          annotations:
+            summary: "The data of {{ $labels.ensemble_namespace }}/{{ $labels.ensemble }} is outgrowing the heap"
+            description: >-
+              The condition HeapFilling of {{ $labels.ensemble_namespace }}/{{ $labels.ensemble }} is True. All members hold the
+              same data, so they run out of memory together.
+            runbook: docs/runbooks/EnsembleHeapFills.md
+
+        - alert: EnsembleRejectsConnections
+          expr: max by (ensemble_namespace, ensemble) (ensembled_ensemble_condition{type="ConnectionsRejected"}) == 1
+          for: 1m
+          labels: {severity: warning}
+          annotations:
+            summary: "{{ $labels.ensemble_namespace }}/{{ $labels.ensemble }} rejects client connections"
+            description: >-
+              The condition ConnectionsRejected of {{ $labels.ensemble_namespace }}/{{ $labels.ensemble }} is True. A server has
+              reached a connection limit, so new clients cannot connect.
+            runbook: docs/runbooks/EnsembleRejectsConnections.md
+
+        - alert: EnsembleRequestBacklog
+          expr: max by (ensemble_namespace, ensemble) (ensembled_ensemble_condition{type="RequestsBacklogged"}) == 1
+          for: 1m
+          labels: {severity: warning}
+          annotations:
+            summary: "Requests queue up in {{ $labels.ensemble_namespace }}/{{ $labels.ensemble }}"
+            description: >-
+              The condition RequestsBacklogged of {{ $labels.ensemble_namespace }}/{{ $labels.ensemble }} is True. A server receives
+              requests faster than it answers them.
+            runbook: docs/runbooks/EnsembleRequestBacklog.md
+
+        - alert: EnsembleElectionsRepeat
+          expr: max by (ensemble_namespace, ensemble) (ensembled_ensemble_condition{type="ElectionsRepeating"}) == 1
+          for: 1m
+          labels: {severity: warning}
+          annotations:
+            summary: "{{ $labels.ensemble_namespace }}/{{ $labels.ensemble }} keeps electing leaders"
+            description: >-
+              The condition ElectionsRepeating of {{ $labels.ensemble_namespace }}/{{ $labels.ensemble }} is True. No client is
+              served during an election.
+            runbook: docs/runbooks/EnsembleElectionsRepeat.md
+
+        - alert: EnsembleZxidNearRollover
+          expr: max by (ensemble_namespace, ensemble) (ensembled_ensemble_condition{type="ZxidNearRollover"}) == 1
+          for: 1m
+          labels: {severity: warning}
+          annotations:
+            summary: "The zxid of {{ $labels.ensemble_namespace }}/{{ $labels.ensemble }} is near its rollover"
+            description: >-
+              The condition ZxidNearRollover of {{ $labels.ensemble_namespace }}/{{ $labels.ensemble }} is True. ZooKeeper forces an
+              election when the transaction counter of the leader runs out.
+            runbook: docs/runbooks/EnsembleZxidNearRollover.md
+
         - alert: EnsembleBackupOverdue
           expr: max by (ensemble_namespace, ensemble) (ensembled_backup_overdue) == 1
           for: 10m

@@ -450,6 +450,154 @@ tests:
                 together, and a server ends when its volume is full.
               runbook: docs/runbooks/EnsembleVolumeFills.md
 
+  - name: the finding DiskSlow comes and goes
+    interval: 30s
+    input_series:
+      - series: ensembled_ensemble_condition{type="DiskSlow",ensemble_namespace="streaming",ensemble="kafka",instance="a",pod="a"}
+        values: 0x9 1x9 0x9
+      - series: ensembled_ensemble_condition{type="DiskSlow",ensemble_namespace="search",ensemble="solr",instance="a",pod="a"}
+        values: 0x29
+    alert_rule_test:
+      - alertname: EnsembleDiskSlow
+        eval_time: 5m
+        exp_alerts: []
+      - alertname: EnsembleDiskSlow
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: warning, ensemble_namespace: streaming, ensemble: kafka}
+            exp_annotations:
+              summary: A disk of streaming/kafka is slow
+              description: >-
+                The condition DiskSlow of streaming/kafka is True. Every write waits for an fsync on a quorum, and a stalled disk
+                can cause an election.
+              runbook: docs/runbooks/EnsembleDiskSlow.md
+      - alertname: EnsembleDiskSlow
+        eval_time: 11m
+        exp_alerts: []
+
+  - name: the finding HeapFilling comes and goes
+    interval: 30s
+    input_series:
+      - series: ensembled_ensemble_condition{type="HeapFilling",ensemble_namespace="streaming",ensemble="kafka",instance="a",pod="a"}
+        values: 0x9 1x9 0x9
+      - series: ensembled_ensemble_condition{type="HeapFilling",ensemble_namespace="search",ensemble="solr",instance="a",pod="a"}
+        values: 0x29
+    alert_rule_test:
+      - alertname: EnsembleHeapFills
+        eval_time: 5m
+        exp_alerts: []
+      - alertname: EnsembleHeapFills
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: warning, ensemble_namespace: streaming, ensemble: kafka}
+            exp_annotations:
+              summary: The data of streaming/kafka is outgrowing the heap
+              description: >-
+                The condition HeapFilling of streaming/kafka is True. All members hold the same data, so they run out of memory
+                together.
+              runbook: docs/runbooks/EnsembleHeapFills.md
+      - alertname: EnsembleHeapFills
+        eval_time: 11m
+        exp_alerts: []
+
+  - name: the finding ConnectionsRejected comes and goes
+    interval: 30s
+    input_series:
+      - series: ensembled_ensemble_condition{type="ConnectionsRejected",ensemble_namespace="streaming",ensemble="kafka",instance="a",pod="a"}
+        values: 0x9 1x9 0x9
+      - series: ensembled_ensemble_condition{type="ConnectionsRejected",ensemble_namespace="search",ensemble="solr",instance="a",pod="a"}
+        values: 0x29
+    alert_rule_test:
+      - alertname: EnsembleRejectsConnections
+        eval_time: 5m
+        exp_alerts: []
+      - alertname: EnsembleRejectsConnections
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: warning, ensemble_namespace: streaming, ensemble: kafka}
+            exp_annotations:
+              summary: streaming/kafka rejects client connections
+              description: >-
+                The condition ConnectionsRejected of streaming/kafka is True. A server has reached a connection limit, so new
+                clients cannot connect.
+              runbook: docs/runbooks/EnsembleRejectsConnections.md
+      - alertname: EnsembleRejectsConnections
+        eval_time: 11m
+        exp_alerts: []
+
+  - name: the finding RequestsBacklogged comes and goes
+    interval: 30s
+    input_series:
+      - series: ensembled_ensemble_condition{type="RequestsBacklogged",ensemble_namespace="streaming",ensemble="kafka",instance="a",pod="a"}
+        values: 0x9 1x9 0x9
+      - series: ensembled_ensemble_condition{type="RequestsBacklogged",ensemble_namespace="search",ensemble="solr",instance="a",pod="a"}
+        values: 0x29
+    alert_rule_test:
+      - alertname: EnsembleRequestBacklog
+        eval_time: 5m
+        exp_alerts: []
+      - alertname: EnsembleRequestBacklog
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: warning, ensemble_namespace: streaming, ensemble: kafka}
+            exp_annotations:
+              summary: Requests queue up in streaming/kafka
+              description: >-
+                The condition RequestsBacklogged of streaming/kafka is True. A server receives requests faster than it answers them.
+              runbook: docs/runbooks/EnsembleRequestBacklog.md
+      - alertname: EnsembleRequestBacklog
+        eval_time: 11m
+        exp_alerts: []
+
+  - name: the finding ElectionsRepeating comes and goes
+    interval: 30s
+    input_series:
+      - series: ensembled_ensemble_condition{type="ElectionsRepeating",ensemble_namespace="streaming",ensemble="kafka",instance="a",pod="a"}
+        values: 0x9 1x9 0x9
+      - series: ensembled_ensemble_condition{type="ElectionsRepeating",ensemble_namespace="search",ensemble="solr",instance="a",pod="a"}
+        values: 0x29
+    alert_rule_test:
+      - alertname: EnsembleElectionsRepeat
+        eval_time: 5m
+        exp_alerts: []
+      - alertname: EnsembleElectionsRepeat
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: warning, ensemble_namespace: streaming, ensemble: kafka}
+            exp_annotations:
+              summary: streaming/kafka keeps electing leaders
+              description: >-
+                The condition ElectionsRepeating of streaming/kafka is True. No client is served during an election.
+              runbook: docs/runbooks/EnsembleElectionsRepeat.md
+      - alertname: EnsembleElectionsRepeat
+        eval_time: 11m
+        exp_alerts: []
+
+  - name: the finding ZxidNearRollover comes and goes
+    interval: 30s
+    input_series:
+      - series: ensembled_ensemble_condition{type="ZxidNearRollover",ensemble_namespace="streaming",ensemble="kafka",instance="a",pod="a"}
+        values: 0x9 1x9 0x9
+      - series: ensembled_ensemble_condition{type="ZxidNearRollover",ensemble_namespace="search",ensemble="solr",instance="a",pod="a"}
+        values: 0x29
+    alert_rule_test:
+      - alertname: EnsembleZxidNearRollover
+        eval_time: 5m
+        exp_alerts: []
+      - alertname: EnsembleZxidNearRollover
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: warning, ensemble_namespace: streaming, ensemble: kafka}
+            exp_annotations:
+              summary: The zxid of streaming/kafka is near its rollover
+              description: >-
+                The condition ZxidNearRollover of streaming/kafka is True. ZooKeeper forces an election when the transaction counter
+                of the leader runs out.
+              runbook: docs/runbooks/EnsembleZxidNearRollover.md
+      - alertname: EnsembleZxidNearRollover
+        eval_time: 11m
+        exp_alerts: []
+
   - name: a backup that is overdue
     interval: 30s
     input_series:

@@ -87,7 +87,8 @@ public final class EnsembleForecast {
                         role -> RestartDurations.expected(history, role),
                         instances(observed, wanted, forecast).entrySet().stream()
                                 .map(member -> evict(plan.id(), member.getKey(), member.getValue(), observed))
-                                .toList());
+                                .toList())
+                .withFindingsIn(accepted.status());
     }
 
     /**

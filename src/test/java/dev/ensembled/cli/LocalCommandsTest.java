@@ -235,7 +235,7 @@ class LocalCommandsTest {
 
         assertThat(run("status", "kafka").out())
                 .startsWith("streaming/kafka: Settled\n")
-                .contains("  at risk     " + risk + "\n")
+                .contains("  at risk     NotFaultTolerant: " + risk + "\n")
                 .containsPattern("SINCE +NODE\n +1 +kafka-0 .* a\n");
     }
 

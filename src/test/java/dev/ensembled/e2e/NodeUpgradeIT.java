@@ -67,7 +67,7 @@ class NodeUpgradeIT {
                 assertThat(ensemble.condition("Ready")).isEqualTo("True");
             });
             assertThat(STAGE.daemon().get("/ensembles/" + STAGE.namespace() + "/solr"))
-                    .contains("Not fault tolerant", "would cost the quorum", "zone-a");
+                    .contains("NotFaultTolerant", "would cost the quorum", "zone-a");
 
             awaitTolerance(ensemble, "Spread");
             awaitFullStrength(ensemble);

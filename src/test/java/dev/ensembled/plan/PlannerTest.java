@@ -23,8 +23,10 @@ import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.ObjectState.State;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Revision;
+import dev.ensembled.reconciler.report.ReportedFinding;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
 import dev.ensembled.reconciler.spec.read.ParsedCommit;
 import dev.ensembled.reconciler.spec.read.SourceFile;
@@ -62,6 +64,7 @@ class PlannerTest {
     Path dir;
 
     private Scene scene = Scene.of(3).ledBy(3).object("StatefulSet", State.OUTDATED);
+    private String wanted = "new";
     private LocalStore store;
     private Planner planner;
 
@@ -92,7 +95,7 @@ class PlannerTest {
 
         @Override
         public Revision wantedRevision(Desired desired) {
-            return Scene.revision("new");
+            return Scene.revision(wanted);
         }
 
         @Override
@@ -166,6 +169,27 @@ class PlannerTest {
         assertThat(kafka.evictions()).hasSize(3);
         // Nothing was changed by it
         assertThat(plan(file("kafka.yaml", yaml(3, 0, "60"))).result()).isEqualTo(Result.NO_CHANGES);
+    }
+
+    @Test
+    void findingsAreShownOnlyIfAServerWouldBeRestarted() {
+        accept(yaml(3, 0, "60"));
+        Condition slow = new Condition("DiskSlow", "True", "Slow", "member 2: fsync takes 13 s", null, 1L);
+        EnsembleStatus none = EnsembleStatus.empty();
+        store.writeStatus(store.list().get(0).id(), none, none.with(1L, List.of(slow), null, null));
+        String paused = yaml(3, 0, "61").replace("settle: 0s", "settle: 0s, paused: true");
+
+        for (String restarting : List.of(yaml(3, 0, "61"), paused)) {
+            assertThat(kafka(plan(file("kafka.yaml", restarting))).findings())
+                    .extracting(ReportedFinding::line)
+                    .containsExactly("DiskSlow: member 2: fsync takes 13 s");
+        }
+
+        scene = Scene.of(3);
+        wanted = "old";
+        EnsemblePlan quiet = kafka(plan(file("kafka.yaml", yaml(3, 0, "60").replace("0s", "1s"))));
+        assertThat(PlanSummary.of(quiet)).isEqualTo("changed, no restart");
+        assertThat(quiet.findings()).isEmpty();
     }
 
     @Test

@@ -54,7 +54,9 @@ class ReconcilerArchitectureTest {
                 Arguments.of("forecast", new String[] {
                     "spec", "desired", "observed", "plan", "rollout", "report", "history", "cycle", "state"
                 }),
-                Arguments.of("commitplan", new String[] {"spec", "accept", "observed", "plan", "rollout", "forecast"}));
+                Arguments.of(
+                        "commitplan",
+                        new String[] {"spec", "accept", "observed", "plan", "rollout", "report", "forecast"}));
     }
 
     @ParameterizedTest(name = "{0}")

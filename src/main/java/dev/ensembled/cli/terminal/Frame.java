@@ -2,6 +2,7 @@ package dev.ensembled.cli.terminal;
 
 import dev.ensembled.driver.ReconcileResult;
 import dev.ensembled.git.GitState;
+import dev.ensembled.reconciler.report.ReportedFinding;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
@@ -86,6 +87,7 @@ final class Frame {
         lines.add("  " + id + "  "
                 + status.map(reported -> starts ? starting(reported) : headline(reported))
                         .orElse("not observed yet"));
+        status.ifPresent(reported -> findings(reported).forEach(finding -> lines.add("    " + finding)));
         latest.unreportedFailure().ifPresent(failure -> lines.add("    reconciliation failed: " + failure));
         latest.result()
                 .map(result -> result.observed().connectString())
@@ -110,6 +112,13 @@ final class Frame {
             return rollout.gate() + ": " + rollout.reason() + outdated;
         }
         return status.conditions().stream().findFirst().map(Condition::reason).orElse("") + outdated;
+    }
+
+    /** Returns one line for each finding. */
+    static List<String> findings(EnsembleStatus status) {
+        return ReportedFinding.in(status).stream()
+                .map(finding -> "at risk: " + finding.line())
+                .toList();
     }
 
     /** Returns what an ensemble does whose servers start for the first time. */

@@ -142,6 +142,7 @@ public class LiveView implements Driver.Listener, AutoCloseable {
         List<String> lines = new ArrayList<>();
         latest.unreportedFailure().ifPresent(failure -> lines.add("reconciliation failed: " + failure));
         latest.result().ifPresent(result -> {
+            lines.addAll(Frame.findings(result.status()));
             if (start.isOf(id, result)) {
                 lines.add(Frame.starting(result.status()));
                 return;

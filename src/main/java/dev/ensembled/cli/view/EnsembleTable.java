@@ -5,10 +5,13 @@ import dev.ensembled.cli.text.Table;
 import dev.ensembled.client.Age;
 import dev.ensembled.client.EnsembleResource;
 import dev.ensembled.client.Summary;
+import dev.ensembled.reconciler.report.ReportedFinding;
 import dev.ensembled.reconciler.spec.model.SafeText;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /** The table of {@code get}: one line for each ensemble. Pure. */
 public final class EnsembleTable {
@@ -53,7 +56,7 @@ public final class EnsembleTable {
         String age = Age.of(ensemble.created(), now);
         if (wide) {
             table.add(
-                    Colors.of(summary.state(), paint),
+                    Colors.of(ensemble, paint),
                     namespace,
                     name,
                     ready,
@@ -66,16 +69,16 @@ public final class EnsembleTable {
                     summary.title(),
                     commit(ensemble),
                     age,
-                    reason(ensemble, summary));
+                    withFindings(ensemble, reason(ensemble, summary), UnaryOperator.identity()));
         } else {
             table.add(
-                    Colors.of(summary.state(), paint),
+                    Colors.of(ensemble, paint),
                     namespace,
                     name,
                     ready,
                     version,
                     summary.title(),
-                    shortened(reason(ensemble, summary)),
+                    withFindings(ensemble, reason(ensemble, summary), EnsembleTable::shortened),
                     commit(ensemble),
                     age);
         }
@@ -86,6 +89,16 @@ public final class EnsembleTable {
         return Summary.sourceProblem(ensemble)
                 .filter(problem -> summary.state().isDone())
                 .orElse(summary.state().isDone() ? "" : summary.reason());
+    }
+
+    /** The names of all findings come first, and are never cut off. The first finding's message stands in for an empty reason. */
+    private static String withFindings(EnsembleResource ensemble, String reason, UnaryOperator<String> shorten) {
+        List<ReportedFinding> findings = ReportedFinding.in(ensemble.status());
+        if (findings.isEmpty()) {
+            return shorten.apply(reason);
+        }
+        return findings.stream().map(ReportedFinding::name).collect(Collectors.joining(", ", "[", "] "))
+                + shorten.apply(reason.isEmpty() ? findings.get(0).message() : reason);
     }
 
     private static String shortened(String reason) {

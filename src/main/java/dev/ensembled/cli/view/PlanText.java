@@ -51,6 +51,7 @@ public final class PlanText {
         if (plan.reason() != null) {
             lines.add(INDENT + safe(plan.reason()));
         }
+        plan.findings().forEach(finding -> lines.add(INDENT + paint.yellow("at risk") + ": " + safe(finding.line())));
         lines.addAll(ChangeLines.of(plan.changes(), paint));
         row = 0;
         steps(plan.steps());

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ensembled.client.EnsembleResource;
 import dev.ensembled.client.Summary;
+import dev.ensembled.reconciler.report.ReportedFinding;
 import dev.ensembled.reconciler.rollout.Gate;
 import java.util.Optional;
 
@@ -34,6 +35,7 @@ public final class StatusJson {
         if (summary.since() != null) {
             root.put("since", summary.since());
         }
+        root.set("findings", JSON.valueToTree(ReportedFinding.in(ensemble.status())));
         summary.gate().ifPresent(gate -> gate(root.putObject("gate"), gate));
         command.ifPresent(text -> root.put("command", text));
         root.put("generation", ensemble.generation());

@@ -6,6 +6,7 @@ import dev.ensembled.client.Age;
 import dev.ensembled.client.BackupSummary;
 import dev.ensembled.client.EnsembleResource;
 import dev.ensembled.client.Summary;
+import dev.ensembled.reconciler.report.ReportedFinding;
 import dev.ensembled.reconciler.rollout.FaultTolerance;
 import dev.ensembled.reconciler.rollout.Gate;
 import dev.ensembled.reconciler.rollout.Release;
@@ -43,6 +44,7 @@ public final class StatusText {
     public static List<String> of(EnsembleResource ensemble, Optional<String> command, Paint paint, Instant now) {
         StatusText text = new StatusText(ensemble, now);
         text.headline(paint);
+        text.findings(paint);
         text.gate(command);
         text.ensemble();
         text.connection();
@@ -53,10 +55,18 @@ public final class StatusText {
 
     private void headline(Paint paint) {
         lines.add(paint.bold(ensemble.id().toString()) + ": "
-                + Colors.of(summary.state(), paint).apply(summary.title()));
+                + Colors.of(ensemble, paint).apply(summary.title()));
         add("", summary.withoutRejection(ensemble));
         EnsembleResource.instant(summary.since())
                 .ifPresent(since -> add("since", since + " (" + Age.of(Optional.of(since), now) + ")"));
+    }
+
+    /** Findings come before the gate, because a finding is often the reason why the gate is closed. */
+    private void findings(Paint paint) {
+        for (ReportedFinding finding : ReportedFinding.in(ensemble.status())) {
+            add("at risk", paint.yellow(finding.line()));
+            add("", "see " + finding.docs());
+        }
     }
 
     private void gate(Optional<String> command) {
@@ -94,9 +104,8 @@ public final class StatusText {
                 .ifPresent(available -> add("serves", SafeText.of(available.message())));
         ensemble.status()
                 .condition(FaultTolerance.CONDITION)
-                .ifPresent(tolerant -> add(
-                        FaultTolerance.Reason.isRisk(tolerant.reason()) ? "at risk" : "placement",
-                        SafeText.of(tolerant.message())));
+                .filter(tolerant -> !FaultTolerance.Reason.isRisk(tolerant.reason()))
+                .ifPresent(tolerant -> add("placement", SafeText.of(tolerant.message())));
         Optional.ofNullable(ensemble.status().rollout())
                 .map(RolloutStatus::outdated)
                 .filter(outdated -> outdated > 0)

@@ -4,7 +4,9 @@ import dev.ensembled.common.LogEntry;
 import dev.ensembled.common.LogKey;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.cycle.ReconcileCycle.Attempt;
+import dev.ensembled.reconciler.report.ReportedFinding;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
+import dev.ensembled.reconciler.spec.model.VitalSign;
 import dev.ensembled.telemetry.progress.ClosedGate;
 import dev.ensembled.telemetry.progress.ProgressListener;
 import dev.ensembled.telemetry.progress.RolloutSummary;
@@ -139,15 +141,19 @@ public final class RolloutLog implements ProgressListener {
     }
 
     @Override
-    public void certificateExpires(Subject subject, String message) {
-        entry("certificate has to be renewed", subject)
-                .with(LogKey.REASON, message)
+    public void findingRaised(Subject subject, VitalSign sign, ReportedFinding finding) {
+        entry(sign.logMessage(), subject)
+                .with(LogKey.REASON, finding.message())
+                .with(LogKey.DOCS, finding.docs())
                 .warn(LOG);
     }
 
     @Override
-    public void volumeFills(Subject subject, String message) {
-        entry("volume almost full", subject).with(LogKey.REASON, message).warn(LOG);
+    public void findingCleared(Subject subject, VitalSign sign, Duration lasted) {
+        entry("finding cleared", subject)
+                .with(LogKey.NAME, sign.condition())
+                .with(LogKey.MS, lasted.toMillis())
+                .info(LOG);
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.ensembled.reconciler.rollout.FaultTolerance;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
+import dev.ensembled.reconciler.spec.model.VitalSign;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
 /**
  * The meters of one ensemble that show its latest result, from its first cycle until it is gone. A result is given by one thread
@@ -33,16 +35,17 @@ final class EnsembleMeters {
     private static final int EPOCH_BITS = 32;
 
     private static final double MILLIS = 1000;
-    private static final List<String> CONDITIONS = List.of(
-            "Ready",
-            "Reconciling",
-            "Stalled",
-            "Available",
-            FaultTolerance.CONDITION,
-            "ChangeRejected",
-            "CertificateExpiring",
-            "VolumeFilling",
-            "BackupFailing");
+    private static final List<String> CONDITIONS = Stream.concat(
+                    Stream.of(
+                            "Ready",
+                            "Reconciling",
+                            "Stalled",
+                            "Available",
+                            FaultTolerance.CONDITION,
+                            "ChangeRejected",
+                            "BackupFailing"),
+                    Stream.of(VitalSign.values()).map(VitalSign::condition))
+            .toList();
 
     private final MeterRegistry registry;
     private final List<Meter> meters = new ArrayList<>();

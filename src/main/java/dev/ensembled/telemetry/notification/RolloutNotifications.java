@@ -1,8 +1,10 @@
 package dev.ensembled.telemetry.notification;
 
 import dev.ensembled.common.DisplayText;
+import dev.ensembled.reconciler.report.ReportedFinding;
 import dev.ensembled.reconciler.rollout.Gate;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
+import dev.ensembled.reconciler.spec.model.VitalSign;
 import dev.ensembled.telemetry.progress.ClosedGate;
 import dev.ensembled.telemetry.progress.ProgressListener;
 import dev.ensembled.telemetry.progress.RolloutSummary;
@@ -118,13 +120,23 @@ public final class RolloutNotifications implements ProgressListener {
     }
 
     @Override
-    public void certificateExpires(Subject subject, String message) {
-        send(subject, Severity.WARNING, "certificate.expiring", message, Map.of());
+    public void findingRaised(Subject subject, VitalSign sign, ReportedFinding finding) {
+        send(
+                subject,
+                Severity.WARNING,
+                sign.notification(),
+                finding.message(),
+                Map.of("condition", sign.condition(), "docs", finding.docs()));
     }
 
     @Override
-    public void volumeFills(Subject subject, String message) {
-        send(subject, Severity.WARNING, "volume.filling", message, Map.of());
+    public void findingCleared(Subject subject, VitalSign sign, Duration lasted) {
+        send(
+                subject,
+                Severity.INFO,
+                "finding.cleared",
+                sign.condition() + " cleared after " + seconds(lasted),
+                Map.of("condition", sign.condition(), "seconds", lasted.toSeconds()));
     }
 
     @Override

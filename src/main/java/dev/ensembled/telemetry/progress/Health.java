@@ -1,14 +1,17 @@
 package dev.ensembled.telemetry.progress;
 
 import dev.ensembled.reconciler.cycle.ReconcileCycle;
+import dev.ensembled.reconciler.report.ReportedFinding;
 import dev.ensembled.reconciler.rollout.Gate;
 import dev.ensembled.reconciler.rollout.WaitsFor;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.RolloutStatus;
+import dev.ensembled.reconciler.spec.model.VitalSign;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +22,8 @@ import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
 /**
- * What is wrong with one ensemble. Four facts are reported independently, each with its all-clear, so that none hides another: it is
- * degraded, it is stalled, its change is rejected, its cycles fail. Used by one thread at a time.
+ * What is wrong with one ensemble. These facts are reported independently, each with its all-clear, so that none hides another: it is
+ * degraded, it is stalled, its change is rejected, its cycles fail, a vital sign has a finding. Used by one thread at a time.
  */
 final class Health {
     /** Longer than an election takes, and a server needs to come back after a crash on a cluster that has room for it. */
@@ -35,6 +38,10 @@ final class Health {
     private final Trouble stalled = new Trouble(Duration.ZERO);
     private final Trouble rejected = new Trouble(Duration.ZERO);
     private final Trouble failing = new Trouble(FAILING_AFTER);
+
+    /** Only the signs that have had a finding, since most ensembles never have one. */
+    private final Map<VitalSign, Trouble> signs = new EnumMap<>(VitalSign.class);
+
     private Optional<Gate> stalledAt = Optional.empty();
     private int down;
 
@@ -55,6 +62,10 @@ final class Health {
         }
         rejection(stored).ifPresent(condition -> rejected.inherit(time(condition.lastTransitionTime(), now), now));
         unavailable(stored).ifPresent(condition -> degraded.inherit(time(condition.lastTransitionTime(), now), now));
+        for (VitalSign sign : VitalSign.values()) {
+            ReportedFinding.of(sign, stored)
+                    .ifPresent(finding -> trouble(sign).inherit(time(finding.since(), now), now));
+        }
         stored.members().stream()
                 .filter(member -> stored.sanityTested() != null && DownMembers.isCommitted(stored, member.id()))
                 .filter(member -> !Boolean.TRUE.equals(member.ready()) || "unknown".equals(member.role()))
@@ -75,6 +86,7 @@ final class Health {
 
     void specChanged() {
         List.of(degraded, stalled, rejected, failing).forEach(Trouble::specChanged);
+        signs.values().forEach(Trouble::specChanged);
     }
 
     /** A cycle ended; with a failure, if there is one. */
@@ -86,7 +98,7 @@ final class Health {
     }
 
     /**
-     * Reports whether the ensemble is degraded, and returns whether it is healthy.
+     * Reports the findings and whether the ensemble is degraded, and returns whether it is healthy.
      *
      * @param unexplained the closed gate, if no rollout explains it
      */
@@ -113,9 +125,30 @@ final class Health {
         }
         boolean healthy = causes.isEmpty() && members.allAreBack();
         // A stop repairs nothing, so the all-clear waits until the servers are back.
-        degraded.ends(healthy && !result.status().expectsOutage(), now)
-                .ifPresent(took -> changes.accept(to -> to.healthyAgain(subject, took)));
+        boolean serves = healthy && !result.status().expectsOutage();
+        degraded.ends(serves, now).ifPresent(took -> changes.accept(to -> to.healthyAgain(subject, took)));
+        reportFindings(subject, result.status(), serves, now);
         return healthy;
+    }
+
+    /** A server that is down cannot be measured, so a finding counts as cleared only while all members serve. */
+    private void reportFindings(Subject subject, EnsembleStatus status, boolean allServe, Instant now) {
+        for (VitalSign sign : VitalSign.values()) {
+            Optional<ReportedFinding> finding = ReportedFinding.of(sign, status);
+            if (finding.isEmpty() && !signs.containsKey(sign)) {
+                continue;
+            }
+            Trouble trouble = trouble(sign);
+            if (trouble.isNews(finding.map(found -> Set.of(found.reason())).orElse(Set.of()), now)) {
+                changes.accept(to -> to.findingRaised(subject, sign, finding.orElseThrow()));
+            }
+            trouble.ends(finding.isEmpty() && allServe, now)
+                    .ifPresent(lasted -> changes.accept(to -> to.findingCleared(subject, sign, lasted)));
+        }
+    }
+
+    private Trouble trouble(VitalSign sign) {
+        return signs.computeIfAbsent(sign, first -> new Trouble(Duration.ZERO));
     }
 
     private static boolean isAboutServers(Gate gate) {

@@ -231,8 +231,6 @@ final class Progress {
 
     private void conditions(Subject subject, EnsembleStatus status) {
         condition("RemovalPending", status, message -> tell(to -> to.removalWaits(subject, message)));
-        condition("CertificateExpiring", status, message -> tell(to -> to.certificateExpires(subject, message)));
-        condition("VolumeFilling", status, message -> tell(to -> to.volumeFills(subject, message)));
         condition("BackupFailing", status, message -> tell(to -> to.backupFails(subject, message)));
     }
 

@@ -1,8 +1,10 @@
 package dev.ensembled.telemetry.progress;
 
 import dev.ensembled.reconciler.cycle.ReconcileCycle.Attempt;
+import dev.ensembled.reconciler.report.ReportedFinding;
 import dev.ensembled.reconciler.rollout.Gate;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
+import dev.ensembled.reconciler.spec.model.VitalSign;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -91,11 +93,11 @@ public interface ProgressListener {
     /** The file of the ensemble is gone, and the removal waits for a confirmation. */
     default void removalWaits(Subject subject, String message) {}
 
-    /** A certificate of the servers has to be renewed, or has expired. */
-    default void certificateExpires(Subject subject, String message) {}
+    /** A vital sign has a finding; reported once for each reason until the finding has {@linkplain #findingCleared cleared}. */
+    default void findingRaised(Subject subject, VitalSign sign, ReportedFinding finding) {}
 
-    /** A volume of the servers is almost full. */
-    default void volumeFills(Subject subject, String message) {}
+    /** A vital sign has no finding any more, and the members are healthy. */
+    default void findingCleared(Subject subject, VitalSign sign, Duration lasted) {}
 
     /** A backup failed, or is overdue. */
     default void backupFails(Subject subject, String message) {}

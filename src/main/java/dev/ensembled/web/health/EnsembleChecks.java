@@ -3,6 +3,7 @@ package dev.ensembled.web.health;
 import dev.ensembled.driver.Driver;
 import dev.ensembled.driver.ReconcileResult;
 import dev.ensembled.reconciler.cycle.ReconcileCycle;
+import dev.ensembled.reconciler.report.ReportedFinding;
 import dev.ensembled.reconciler.rollout.Gate;
 import dev.ensembled.reconciler.rollout.WaitsFor;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
@@ -10,6 +11,7 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.RolloutStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
 import dev.ensembled.reconciler.spec.model.SafeText;
+import dev.ensembled.reconciler.spec.model.VitalSign;
 import io.smallrye.health.api.HealthContentFilter;
 import io.smallrye.health.api.Wellness;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -100,8 +102,8 @@ public class EnsembleChecks implements HealthCheck, HealthContentFilter {
         return "ensemble " + id;
     }
 
-    /** Returns down if clients are not served without a stop, a person must act, or the ensemble cannot be observed. */
-    static HealthCheckResponse check(EnsembleId id, Optional<ReconcileResult> latest) {
+    /** Returns down if clients are not served without a stop, a person must act, a vital sign has a finding, or the ensemble cannot be observed. */
+    public static HealthCheckResponse check(EnsembleId id, Optional<ReconcileResult> latest) {
         HealthCheckResponseBuilder response = HealthCheckResponse.named(checkId(id));
         if (latest.isEmpty()) {
             return response.up().withData("what", "not observed yet").build();
@@ -127,12 +129,15 @@ public class EnsembleChecks implements HealthCheck, HealthContentFilter {
     }
 
     private static boolean isWell(ReconcileCycle.Result result) {
-        return (result.status().isTrue("Available") || result.status().expectsOutage()) && !result.stalled();
+        return (result.status().isTrue("Available") || result.status().expectsOutage())
+                && !result.stalled()
+                && VitalSign.findingsIn(result.status()).isEmpty();
     }
 
     private static void describe(HealthCheckResponseBuilder response, ReconcileCycle.Result result) {
         Condition ready = result.status().conditions().get(0);
         response.withData("what", ready.reason() + ": " + ready.message());
+        ReportedFinding.in(result.status()).forEach(finding -> response.withData(finding.name(), finding.message()));
         RolloutStatus rollout = result.status().rollout();
         response.withData("since", rollout.gate() == null ? ready.lastTransitionTime() : rollout.since());
         if (rollout.gate() != null) {

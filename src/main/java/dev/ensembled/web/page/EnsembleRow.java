@@ -4,13 +4,16 @@ import dev.ensembled.client.Summary;
 import dev.ensembled.driver.ReconcileResult;
 import dev.ensembled.reconciler.cycle.ReconcileCycle;
 import dev.ensembled.reconciler.observed.Member;
+import dev.ensembled.reconciler.report.ReportedFinding;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
 import dev.ensembled.reconciler.spec.model.SafeText;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * One ensemble on the overview. Two rows are equal if a person would see no difference.
@@ -33,9 +36,11 @@ public record EnsembleRow(
         String commit,
         long healthy,
         int servers,
-        String leader) {
-    static final Comparator<EnsembleRow> MOST_URGENT_FIRST =
-            Comparator.comparing(EnsembleRow::state).thenComparing(EnsembleRow::id);
+        String leader,
+        List<ReportedFinding> findings) {
+    static final Comparator<EnsembleRow> MOST_URGENT_FIRST = Comparator.comparing(EnsembleRow::state)
+            .thenComparing(row -> !row.atRisk())
+            .thenComparing(EnsembleRow::id);
     private static final int SHORT_COMMIT = 10;
 
     /** Returns the row of a latest result. */
@@ -57,7 +62,8 @@ public record EnsembleRow(
                 "",
                 0,
                 0,
-                "");
+                "",
+                List.of());
     }
 
     private static EnsembleRow of(EnsembleId id, ReconcileResult latest, ReconcileCycle.Result result) {
@@ -86,7 +92,13 @@ public record EnsembleRow(
                 result.observed().members().size(),
                 Optional.ofNullable(result.status().leader())
                         .map(Object::toString)
-                        .orElse(""));
+                        .orElse(""),
+                ReportedFinding.in(result.status()));
+    }
+
+    /** Whether the ensemble has a finding. */
+    public boolean atRisk() {
+        return !findings.isEmpty();
     }
 
     /** The state with the name of the closed gate. */
@@ -111,7 +123,9 @@ public record EnsembleRow(
     /** Whether one of the texts of the row contains this one, in whatever case. */
     boolean contains(String text) {
         String wanted = text.toLowerCase(Locale.ROOT);
-        return (id + " " + title() + " " + reason + " " + version + " " + commit)
+        String risks =
+                findings.stream().map(finding -> " at risk " + finding.line()).collect(Collectors.joining());
+        return (id + " " + title() + " " + reason + " " + version + " " + commit + risks)
                 .toLowerCase(Locale.ROOT)
                 .contains(wanted);
     }

@@ -22,8 +22,7 @@ import java.util.Optional;
  * @param source the file and repository of its spec; empty if it is not from a Git source
  * @param paused who paused the rollout by a request, and why; empty if no request pauses it
  * @param available who serves, in a sentence; empty if nothing is reported
- * @param placement whether the quorum survives the loss of a node or zone; empty if servers have no nodes
- * @param atRisk whether another placement is called for
+ * @param placement whether the quorum survives the loss of a node or zone; empty if servers have no nodes, or if a finding says so
  * @param backup the newest backup, and whether the last attempt failed; empty if there are none
  * @param history the newest commit first; empty where only the roll is shown
  */
@@ -38,7 +37,6 @@ public record EnsembleView(
         String paused,
         String available,
         String placement,
-        boolean atRisk,
         String backup,
         List<HistoryView> history) {
 
@@ -51,8 +49,8 @@ public record EnsembleView(
         EnsembleRow row = EnsembleRow.of(id, latest);
         return latest.result()
                 .map(result -> of(row, result, options, HistoryView.of(result.history(), now), now))
-                .orElseGet(() -> new EnsembleView(
-                        row, RollLine.NONE, List.of(), null, "", "", "", "", "", "", false, "", List.of()));
+                .orElseGet(() ->
+                        new EnsembleView(row, RollLine.NONE, List.of(), null, "", "", "", "", "", "", "", List.of()));
     }
 
     /** Returns the view without the history. */
@@ -66,7 +64,9 @@ public record EnsembleView(
             EnsembleRow row, ReconcileCycle.Result result, String options, List<HistoryView> history, Instant now) {
         StoredEnsemble ensemble = result.ensemble();
         Summary summary = Summary.of(ensemble);
-        Optional<Condition> tolerant = ensemble.status().condition(FaultTolerance.CONDITION);
+        Optional<Condition> tolerant = ensemble.status()
+                .condition(FaultTolerance.CONDITION)
+                .filter(condition -> !FaultTolerance.Reason.isRisk(condition.reason()));
         return new EnsembleView(
                 row,
                 RollLine.of(result, summary, now),
@@ -84,9 +84,6 @@ public record EnsembleView(
                         .map(SafeText::of)
                         .orElse(""),
                 tolerant.map(Condition::message).map(SafeText::of).orElse(""),
-                tolerant.map(Condition::reason)
-                        .filter(FaultTolerance.Reason::isRisk)
-                        .isPresent(),
                 BackupSummary.of(result.status(), now).orElse(""),
                 history);
     }

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
  * @param query for ensembles whose row contains a text, or are in a state
  * @param counts of all ensembles, by state, for states in which there are any
  * @param rows one page of the matching ensembles
+ * @param atRisk the number of all ensembles that have a finding
  * @param matches the number of all matching ensembles
  * @param page from 1
  * @param rolls what is rolled out now, at most {@value #MOST_ROLLS}
@@ -22,6 +23,7 @@ public record Overview(
         List<Count> counts,
         List<EnsembleRow> rows,
         int total,
+        long atRisk,
         int matches,
         int page,
         int pages,
@@ -92,6 +94,7 @@ public record Overview(
                         .toList(),
                 matching.subList((page - 1) * ROWS, Math.min(page * ROWS, matching.size())),
                 all.size(),
+                all.stream().filter(EnsembleRow::atRisk).count(),
                 matching.size(),
                 page,
                 pages,
@@ -111,9 +114,11 @@ public record Overview(
                 .mapToLong(Count::number)
                 .sum();
         String all = total == 1 ? "1 ensemble" : total + " ensembles";
-        return urgent == 0
-                ? all + ", none needs action"
-                : urgent + " of " + all + (urgent == 1 ? " needs action" : " need action");
+        String risks = atRisk == 0 ? "" : ", " + atRisk + " at risk";
+        if (urgent == 0) {
+            return all + (atRisk == 0 ? ", none needs action" : risks);
+        }
+        return urgent + " of " + all + (urgent == 1 ? " needs action" : " need action") + risks;
     }
 
     /** The address of the page before; empty on the first. */

@@ -16,6 +16,7 @@ import dev.ensembled.reconciler.rollout.Decision;
 import dev.ensembled.reconciler.rollout.Gate;
 import dev.ensembled.reconciler.rollout.Rollout;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import dev.ensembled.telemetry.progress.ProgressTracker;
 import java.time.Clock;
@@ -42,6 +43,7 @@ class NotifiedTroubleTest {
     private Optional<ReconcileResult> latest = Optional.empty();
     private Instant now = Scene.NOW;
     private long generation = 1;
+    private boolean diskIsSlow;
 
     @BeforeEach
     void startSettled() {
@@ -242,6 +244,33 @@ class NotifiedTroubleTest {
         assertThat(texts()).first().isEqualTo("reconciliation fails: cycle-failed");
     }
 
+    @Test
+    void findingIsNotClearedWhileItsMemberIsDown() {
+        diskIsSlow = true;
+        see(healthy(), DONE, MINUTE);
+        diskIsSlow = false;
+        see(crashed(), DOWN, CYCLE);
+        diskIsSlow = true;
+        see(healthy(), DONE, MINUTE);
+        diskIsSlow = false;
+        see(healthy(), DONE, MINUTE);
+
+        assertThat(texts()).containsExactly("member 2: fsync takes 13 s", "DiskSlow cleared after 135 s");
+    }
+
+    @Test
+    void restartedDaemonRepeatsAFindingOnceOrSendsItsAllClear() {
+        diskIsSlow = true;
+        see(healthy(), DONE, MINUTE);
+        restartDaemon();
+        see(healthy(), DONE, MINUTE);
+        restartDaemon();
+        diskIsSlow = false;
+        see(healthy(), DONE, MINUTE);
+
+        assertThat(types()).containsExactly("disk.slow", "disk.slow", "finding.cleared");
+    }
+
     private void crashAndServe(int times) {
         for (int restart = 0; restart < times; restart++) {
             see(crashed(), CRASHING, MINUTE);
@@ -299,6 +328,12 @@ class NotifiedTroubleTest {
         Observed observed = scene.reported(status).observed();
         Desired desired = Desired.of(Scene.ID, scene.desired().spec(), generation);
         status = StatusReport.of(status, desired, observed, decision, Optional.empty(), now);
+        List<Condition> conditions = new ArrayList<>(status.conditions());
+        conditions.removeIf(condition -> condition.type().equals("DiskSlow"));
+        if (diskIsSlow) {
+            conditions.add(new Condition("DiskSlow", "True", "Slow", "member 2: fsync takes 13 s", null, generation));
+        }
+        status = status.with(generation, conditions, status.rollout(), status.source());
         return new ReconcileCycle.Result(
                 StoredEnsemble.first(Scene.ID, desired.spec(), Optional.empty()).with(status),
                 decision,

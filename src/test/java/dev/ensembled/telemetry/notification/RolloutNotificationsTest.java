@@ -2,8 +2,10 @@ package dev.ensembled.telemetry.notification;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ensembled.reconciler.report.ReportedFinding;
 import dev.ensembled.reconciler.rollout.Gate;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
+import dev.ensembled.reconciler.spec.model.VitalSign;
 import dev.ensembled.telemetry.progress.ClosedGate;
 import dev.ensembled.telemetry.progress.RolloutSummary;
 import dev.ensembled.telemetry.progress.Subject;
@@ -27,6 +29,10 @@ class RolloutNotificationsTest {
 
     private static ClosedGate gate(Gate gate, boolean stalled) {
         return new ClosedGate(gate, stalled, "why", NOW);
+    }
+
+    private static ReportedFinding finding(String message) {
+        return new ReportedFinding("Name", "Reason", message, "", "");
     }
 
     private List<String> texts() {
@@ -59,8 +65,8 @@ class RolloutNotificationsTest {
         notifications.degraded(KAFKA, "no leader");
         notifications.healthyAgain(KAFKA, Duration.ofSeconds(40));
         notifications.removalWaits(KAFKA, "confirm it");
-        notifications.certificateExpires(KAFKA, "renew it");
-        notifications.volumeFills(KAFKA, "make it larger");
+        notifications.findingRaised(KAFKA, VitalSign.CERTIFICATE, finding("renew it"));
+        notifications.findingRaised(KAFKA, VitalSign.VOLUME, finding("make it larger"));
         notifications.backupFails(KAFKA, "the bucket is away");
         notifications.removed(KAFKA.ensemble());
 

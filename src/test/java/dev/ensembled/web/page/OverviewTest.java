@@ -2,6 +2,7 @@ package dev.ensembled.web.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ensembled.reconciler.report.ReportedFinding;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.web.page.Overview.Query;
 import java.util.List;
@@ -11,9 +12,19 @@ import org.junit.jupiter.api.Test;
 class OverviewTest {
     private static final Query ALL = Query.of(null, null, null);
 
-    private static EnsembleRow row(String name, EnsembleState state, String reason) {
+    private static EnsembleRow row(String name, EnsembleState state, String reason, ReportedFinding... findings) {
         return new EnsembleRow(
-                new EnsembleId("streaming", name), state, "", reason, "", "3.9.5", "4fc6ba8abd1234", 3, 3, "2");
+                new EnsembleId("streaming", name),
+                state,
+                "",
+                reason,
+                "",
+                "3.9.5",
+                "4fc6ba8abd1234",
+                3,
+                3,
+                "2",
+                List.of(findings));
     }
 
     private static Overview overview(Query query, EnsembleRow... rows) {
@@ -41,6 +52,18 @@ class OverviewTest {
         assertThat(shown.counts())
                 .extracting(count -> count.number() + " " + count.state())
                 .containsExactly("2 Stalled", "1 Held", "1 Failing", "1 Waiting", "1 Rolling", "1 Settled");
+    }
+
+    @Test
+    void settledEnsembleWithAFindingIsCountedListedFirstAndFound() {
+        ReportedFinding slow = new ReportedFinding("DiskSlow", "Slow", "fsync takes 13 s", "", "");
+        EnsembleRow[] rows = {row("a", EnsembleState.SETTLED, ""), row("b", EnsembleState.SETTLED, "", slow)};
+
+        assertThat(names(overview(ALL, rows))).containsExactly("b", "a");
+        assertThat(overview(ALL, rows).headline()).isEqualTo("2 ensembles, 1 at risk");
+        assertThat(overview(ALL, rows[0]).headline()).isEqualTo("1 ensemble, none needs action");
+        assertThat(names(overview(Query.of("at risk", null, null), rows))).containsExactly("b");
+        assertThat(names(overview(Query.of("diskslow", null, null), rows))).containsExactly("b");
     }
 
     @Test

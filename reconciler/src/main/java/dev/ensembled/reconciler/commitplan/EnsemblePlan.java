@@ -2,7 +2,9 @@ package dev.ensembled.reconciler.commitplan;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.ensembled.reconciler.report.ReportedFinding;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.FieldChange;
 import dev.ensembled.reconciler.spec.validation.Violation;
 import java.util.Comparator;
@@ -21,6 +23,7 @@ import java.util.OptionalLong;
  * @param ending how the rollout would end; null if there is none
  * @param afterGate what would follow if the gate that holds it were open; null if no gate does, or that is unknown
  * @param evictions of the pods that would be restarted, tried without evicting them
+ * @param findings of the vital signs; empty unless a server would be restarted
  * @param notes what people should know of the definition
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
@@ -35,6 +38,7 @@ public record EnsemblePlan(
         PlannedEnding ending,
         PlannedContinuation afterGate,
         List<EvictionTrial> evictions,
+        List<ReportedFinding> findings,
         List<String> notes) {
 
     /** By what changes most, then by id. */
@@ -67,12 +71,14 @@ public record EnsemblePlan(
         changes = changes == null ? List.of() : List.copyOf(changes);
         steps = steps == null ? List.of() : List.copyOf(steps);
         evictions = evictions == null ? List.of() : List.copyOf(evictions);
+        findings = findings == null ? List.of() : List.copyOf(findings);
         notes = notes == null ? List.of() : List.copyOf(notes);
     }
 
     /** Returns the plan of an ensemble for which no step follows. */
     public static EnsemblePlan without(EnsembleId id, String file, Action action, String reason) {
-        return new EnsemblePlan(id, file, action, reason, null, List.of(), List.of(), null, null, List.of(), List.of());
+        return new EnsemblePlan(
+                id, file, action, reason, null, List.of(), List.of(), null, null, List.of(), List.of(), List.of());
     }
 
     /** Returns this plan with the notes of the definition: all where it is new, and those of its spec where that changes. */
@@ -83,7 +89,19 @@ public record EnsemblePlan(
                 .map(Violation::toString)
                 .toList();
         return new EnsemblePlan(
-                id, file, action, reason, relocation, changes, steps, ending, afterGate, evictions, shown);
+                id, file, action, reason, relocation, changes, steps, ending, afterGate, evictions, findings, shown);
+    }
+
+    /**
+     * Returns this plan with the findings in the status, if it would restart a server. Evictions count too, because they are also tried
+     * for the restarts that a closed gate hides.
+     */
+    public EnsemblePlan withFindingsIn(EnsembleStatus status) {
+        boolean restartsAServer =
+                restarts() > 0 || (afterGate != null && afterGate.restarts() > 0) || !evictions.isEmpty();
+        List<ReportedFinding> shown = restartsAServer ? ReportedFinding.ofVitalSigns(status) : List.of();
+        return new EnsemblePlan(
+                id, file, action, reason, relocation, changes, steps, ending, afterGate, evictions, shown, notes);
     }
 
     /** Whether the change is refused. */

@@ -64,6 +64,7 @@ public final class PlanMarkdown {
         if (plan.reason() != null) {
             line("\n" + text(plan.reason()));
         }
+        plan.findings().forEach(finding -> line("\n**At risk**: " + text(finding.line())));
         if (!plan.changes().isEmpty()) {
             line("\n| Field | Before | After |\n| --- | --- | --- |");
             plan.changes()

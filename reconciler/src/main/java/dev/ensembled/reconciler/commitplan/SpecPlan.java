@@ -100,6 +100,17 @@ public record SpecPlan(
             PlannedContinuation afterGate,
             List<EvictionTrial> evictions) {
         return new EnsemblePlan(
-                id, file, action, reason, relocation, changes, steps, ending, afterGate, evictions, List.of());
+                id,
+                file,
+                action,
+                reason,
+                relocation,
+                changes,
+                steps,
+                ending,
+                afterGate,
+                evictions,
+                List.of(),
+                List.of());
     }
 }

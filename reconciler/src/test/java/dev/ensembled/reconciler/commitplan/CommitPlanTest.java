@@ -43,6 +43,7 @@ class CommitPlanTest {
                 ending,
                 null,
                 evictions,
+                List.of(),
                 List.of());
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ensembled.reconciler.Golden;
 import dev.ensembled.reconciler.commitplan.EnsemblePlan.Action;
+import dev.ensembled.reconciler.report.ReportedFinding;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.FieldChange;
 import dev.ensembled.reconciler.spec.validation.Violation;
@@ -63,6 +64,7 @@ class PlanMarkdownTest {
                         List.of(CommitPlanTest.restart(1, 2, "follower", 20L)),
                         new PlannedEnding(PlannedEnding.Kind.DONE, null, null, null)),
                 List.of(),
+                List.of(),
                 List.of("spec.image: its tag moves"));
 
         String markdown = PlanMarkdown.of(CommitPlan.of(List.of(), List.of(held), List.of()));
@@ -90,6 +92,7 @@ class PlanMarkdownTest {
                         new PlannedEnding(PlannedEnding.Kind.STALLED, "budget", hostile, null),
                         null,
                         List.of(new EvictionTrial(1, hostile, false, null, hostile)),
+                        List.of(new ReportedFinding(hostile, hostile, hostile, hostile, hostile)),
                         List.of(hostile))),
                 List.of(hostile));
 

@@ -11,21 +11,29 @@ import java.util.List;
  * <p>Causes come before their effects: a slow disk also causes elections and a backlog.
  */
 public enum VitalSign {
-    CERTIFICATE("CertificateExpiring", "EnsembleCertificateExpires"),
-    VOLUME("VolumeFilling", "EnsembleVolumeFills"),
-    DISK("DiskSlow", "EnsembleDiskSlow"),
-    HEAP("HeapFilling", "EnsembleHeapFills"),
-    CONNECTIONS("ConnectionsRejected", "EnsembleRejectsConnections"),
-    BACKLOG("RequestsBacklogged", "EnsembleRequestBacklog"),
-    ELECTIONS("ElectionsRepeating", "EnsembleElectionsRepeat"),
-    ZXID("ZxidNearRollover", "EnsembleZxidNearRollover");
+    CERTIFICATE(
+            "CertificateExpiring",
+            "EnsembleCertificateExpires",
+            "certificate.expiring",
+            "certificate has to be renewed"),
+    VOLUME("VolumeFilling", "EnsembleVolumeFills", "volume.filling", "volume almost full"),
+    DISK("DiskSlow", "EnsembleDiskSlow", "disk.slow", "disk slow"),
+    HEAP("HeapFilling", "EnsembleHeapFills", "heap.filling", "heap almost full"),
+    CONNECTIONS("ConnectionsRejected", "EnsembleRejectsConnections", "connections.rejected", "connections rejected"),
+    BACKLOG("RequestsBacklogged", "EnsembleRequestBacklog", "requests.backlogged", "requests backlogged"),
+    ELECTIONS("ElectionsRepeating", "EnsembleElectionsRepeat", "elections.repeating", "elections repeating"),
+    ZXID("ZxidNearRollover", "EnsembleZxidNearRollover", "zxid.rollover", "zxid near rollover");
 
     private final String condition;
     private final String alert;
+    private final String notification;
+    private final String logMessage;
 
-    VitalSign(String condition, String alert) {
+    VitalSign(String condition, String alert, String notification, String logMessage) {
         this.condition = condition;
         this.alert = alert;
+        this.notification = notification;
+        this.logMessage = logMessage;
     }
 
     /** The type of the condition. */
@@ -36,6 +44,16 @@ public enum VitalSign {
     /** The name of the Prometheus alert, and of its page in docs/runbooks. */
     public String alert() {
         return alert;
+    }
+
+    /** The type of the notification. */
+    public String notification() {
+        return notification;
+    }
+
+    /** The constant message of the line in the daemon's log. */
+    public String logMessage() {
+        return logMessage;
     }
 
     /** Returns the current findings, causes first. A message names the members, the measured value, the limit and a remedy. */

@@ -1,0 +1,59 @@
+package dev.ensembled.reconciler.report;
+
+import dev.ensembled.reconciler.rollout.FaultTolerance;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
+import dev.ensembled.reconciler.spec.model.SafeText;
+import dev.ensembled.reconciler.spec.model.VitalSign;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A condition that puts an ensemble at risk whatever its state is, in the form that every output shows. Users can edit the status, so
+ * the texts are made safe to print.
+ *
+ * @param name the type of the condition, or its negation if the risk is that the condition is False
+ * @param since in RFC 3339; empty if it is not reported
+ * @param docs the path of the runbook
+ */
+public record ReportedFinding(String name, String reason, String message, String since, String docs) {
+
+    /** Returns the findings of the vital signs, causes first, followed by failing backups and an unsafe placement. */
+    public static List<ReportedFinding> in(EnsembleStatus status) {
+        Optional<ReportedFinding> backups = status.condition(Conditions.BACKUP_FAILING)
+                .map(failing -> of(failing.type(), failing, "EnsembleBackupOverdue"));
+        Optional<ReportedFinding> placement = status.condition(FaultTolerance.CONDITION)
+                .filter(tolerant -> FaultTolerance.Reason.isRisk(tolerant.reason()))
+                .map(tolerant -> of("NotFaultTolerant", tolerant, "EnsembleQuorumAtRisk"));
+        return Stream.concat(ofVitalSigns(status).stream(), Stream.concat(backups.stream(), placement.stream()))
+                .toList();
+    }
+
+    /** Returns only the findings of the vital signs, causes first. */
+    public static List<ReportedFinding> ofVitalSigns(EnsembleStatus status) {
+        return Arrays.stream(VitalSign.values())
+                .flatMap(sign -> of(sign, status).stream())
+                .toList();
+    }
+
+    /** Returns the finding of one sign; empty if there is none. */
+    public static Optional<ReportedFinding> of(VitalSign sign, EnsembleStatus status) {
+        return status.condition(sign.condition()).map(found -> of(found.type(), found, sign.alert()));
+    }
+
+    private static ReportedFinding of(String name, Condition condition, String alert) {
+        return new ReportedFinding(
+                name,
+                SafeText.of(condition.reason()),
+                SafeText.of(condition.message()),
+                SafeText.of(condition.lastTransitionTime()),
+                "docs/runbooks/" + alert + ".md");
+    }
+
+    /** Returns the name and the message in one line. */
+    public String line() {
+        return name + ": " + message;
+    }
+}

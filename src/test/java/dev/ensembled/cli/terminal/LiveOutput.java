@@ -1,0 +1,35 @@
+package dev.ensembled.cli.terminal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.ensembled.driver.ReconcileResult;
+import dev.ensembled.reconciler.spec.model.EnsembleId;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** What {@code ensembled local} prints for a result, for tests in other packages. */
+public final class LiveOutput {
+    private LiveOutput() {}
+
+    public static String onATerminal(EnsembleId id, ReconcileResult latest) {
+        return String.join(
+                "\n",
+                Frame.of(new TreeMap<>(Map.of(id, latest)), new FirstStart(), any -> Optional.empty(), List.of()));
+    }
+
+    public static String inAPipe(EnsembleId id, ReconcileResult latest) {
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        PrintStream original = System.out;
+        System.setOut(new PrintStream(printed, true, UTF_8));
+        try (LiveView view = new LiveView(null, null, null)) {
+            view.seen(id, latest);
+        } finally {
+            System.setOut(original);
+        }
+        return printed.toString(UTF_8);
+    }
+}
