@@ -8,7 +8,9 @@ import dev.ensembled.driver.leadership.Leadership;
 import dev.ensembled.git.history.AcceptedCommits;
 import dev.ensembled.reconciler.cycle.RetryLaterException;
 import dev.ensembled.reconciler.desired.Desired;
+import dev.ensembled.reconciler.observed.CertificateInUse;
 import dev.ensembled.reconciler.observed.Observed;
+import dev.ensembled.reconciler.observed.Revisions;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
@@ -129,6 +131,18 @@ class ReplicaQuarkusTest {
         assertThat(post("/api/fetch")).isEqualTo(202);
         assertThat(ELECTION.passed).hasSize(1);
 
+        // When a certificate has expired, then the pages and wellness show the finding, and the daemon is alive and
+        // ready
+        TROUBLE.expired = true;
+        eventually(() -> get("/q/health/well").contains("\"CertificateExpiring\": "));
+        assertThat(List.of(get("/"), get("/ensembles/test/kafka")))
+                .allSatisfy(page -> assertThat(page).contains("<code>CertificateExpiring</code>", "Secret/quorum-tls"));
+        assertThat(get("/")).contains(">1 at risk</a>");
+        assertThat(get("/?q=at+risk")).contains("data-key=\"test/kafka\"");
+        awaitSignsOfLife();
+        eventually(this::isLive);
+        assertThat(get("/q/health/ready")).contains("\"status\": \"UP\"").doesNotContain("DOWN");
+
         // When an ensemble cannot be observed, then that is reported, and the daemon is alive and ready
         TROUBLE.fails = true;
         eventually(() -> get("/q/health/well").contains("CycleFailed: the platform is in trouble"));
@@ -187,6 +201,7 @@ class ReplicaQuarkusTest {
         final Semaphore release = new Semaphore(0);
         volatile boolean fails;
         volatile boolean hangs;
+        volatile boolean expired;
 
         @Override
         public Observed observe(Desired desired, EnsembleStatus status, ReadMode mode) {
@@ -195,6 +210,21 @@ class ReplicaQuarkusTest {
             }
             if (fails) {
                 throw new RetryLaterException("the platform is in trouble", null);
+            }
+            if (expired) {
+                CertificateInUse certificate = new CertificateInUse(
+                        "quorum", "Secret/quorum-tls", Instant.EPOCH, Instant.EPOCH.plusSeconds(60), "");
+                return new Observed(
+                        List.of(),
+                        Revisions.released(Optional.empty()),
+                        List.of(),
+                        List.of(),
+                        Observed.Replicas.NONE,
+                        true,
+                        List.of(),
+                        List.of(certificate),
+                        "",
+                        status);
             }
             return super.observe(desired, status, mode);
         }
