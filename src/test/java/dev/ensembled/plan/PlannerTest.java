@@ -174,7 +174,8 @@ class PlannerTest {
     @Test
     void findingsAreShownOnlyIfAServerWouldBeRestarted() {
         accept(yaml(3, 0, "60"));
-        Condition slow = new Condition("DiskSlow", "True", "Slow", "member 2: fsync takes 13 s", null, 1L);
+        Condition slow =
+                new Condition("DiskSlow", "True", "Slow", "member 2: fsync takes 13 s", Scene.NOW.toString(), 1L);
         EnsembleStatus none = EnsembleStatus.empty();
         store.writeStatus(store.list().get(0).id(), none, none.with(1L, List.of(slow), null, null));
         String paused = yaml(3, 0, "61").replace("settle: 0s", "settle: 0s, paused: true");

@@ -331,7 +331,8 @@ class NotifiedTroubleTest {
         List<Condition> conditions = new ArrayList<>(status.conditions());
         conditions.removeIf(condition -> condition.type().equals("DiskSlow"));
         if (diskIsSlow) {
-            conditions.add(new Condition("DiskSlow", "True", "Slow", "member 2: fsync takes 13 s", null, generation));
+            conditions.add(new Condition(
+                    "DiskSlow", "True", "Slow", "member 2: fsync takes 13 s", Scene.NOW.toString(), generation));
         }
         status = status.with(generation, conditions, status.rollout(), status.source());
         return new ReconcileCycle.Result(
