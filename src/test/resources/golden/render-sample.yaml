@@ -20,7 +20,7 @@ data:
           <pattern>%d{ISO8601} [myid:%X{myid}] - %-5p [%t:%C{1}@%L] - %m%n</pattern>
         </encoder>
       </appender>
-      <!-- Read when the server has ended, to tell why. -->
+      <!-- start.sh reads this file to report why the server exited. -->
       <appender name="TROUBLES" class="ch.qos.logback.core.rolling.RollingFileAppender">
         <file>${zookeeper.log.dir:-/logs}/troubles.log</file>
         <filter class="ch.qos.logback.classic.filter.ThresholdFilter">
@@ -49,12 +49,12 @@ data:
     </configuration>
   ready.sh: |
     #!/bin/bash
-    # Ready only while the server reports that it serves requests. An open port, "imok" or status 200 of the AdminServer do not
-    # mean that.
+    # A pod is ready only while its server reports that it serves requests. An open port, "imok" or the AdminServer's status 200
+    # do not prove that.
 
-    # "SERVER STATE - ZAB STATE[ - SYNC MODE]": it serves in the state broadcast, whatever the mode of its last sync was. The
-    # case of the letter i depends on the locale of the server.
-    serves() {
+    # The state has the form "SERVER STATE - ZAB STATE[ - SYNC MODE]". A server serves in the ZAB state broadcast, with any sync
+    # mode. The case of the letter i depends on the server's locale.
+    is_serving() {
         case ${1%% - *} in
         follow*ng | lead*ng | observ*ng) ;;
         *) return 1 ;;
@@ -65,20 +65,20 @@ data:
         esac
     }
 
-    # The second port is that of a server that accepts clients of other hosts only with TLS.
+    # A server that requires TLS from other hosts has its plaintext port at 2182.
     { exec 3<>"/dev/tcp/127.0.0.1/${ENSEMBLED_CLIENT_PORT:-2181}" || exec 3<>/dev/tcp/127.0.0.1/2182; } 2>/dev/null || exit 1
     printf mntr >&3
-    # The whole answer is read, since a server logs an error for each one that it cannot send. What has arrived in time counts.
+    # The whole response is read, because a server logs an error if it cannot send it. After a timeout, the partial response counts.
     state=$(timeout 2 cat <&3 | sed -n $'s/^zk_peer_state\t//p')
-    if serves "$state"; then exit 0; fi
+    if is_serving "$state"; then exit 0; fi
     echo "not serving: ${state:-the server does not tell its state}"
     exit 1
   start-disk.sh: |
     # Reads and changes the data on the volumes of a server. Sourced by start.sh, which sets the variables.
     # shellcheck shell=bash disable=SC2154
 
-    # A file that exists is complete: it is renamed to its name after its content is on the disk.
-    write() {
+    # Writes the standard input to a file, which gets its name only after its content is on the disk.
+    write_atomically() {
         cat >"$1.new"
         sync "$1.new"
         mv "$1.new" "$1"
@@ -86,8 +86,8 @@ data:
 
     # ZooKeeper writes each committed membership to zoo.cfg.dynamic.VERSION (in hex) beside its configuration file.
     newest_membership() {
-        local newest=$home/zoo.cfg.dynamic highest=-1 file version
-        for file in "$home"/zoo.cfg.dynamic.*; do
+        local newest=$state_dir/zoo.cfg.dynamic highest=-1 file version
+        for file in "$state_dir"/zoo.cfg.dynamic.*; do
             version=${file##*.}
             if [[ $version =~ ^[0-9a-f]{1,16}$ ]] && ((16#$version > highest)); then
                 highest=$((16#$version))
@@ -97,108 +97,109 @@ data:
         printf '%s\n' "$newest"
     }
 
-    lists_me() { grep -qs "^server\.$id=" "$(newest_membership)"; }
+    is_in_membership() { grep -qs "^server\.$id=" "$(newest_membership)"; }
 
-    # One volume may be lost without the other: a database consists of a snapshot and the directory of the log.
-    has_data() { compgen -G "$data/version-2/snapshot.*" >/dev/null && [ -d "$log/version-2" ]; }
+    # A database needs both a snapshot and the log directory, because one volume may be lost without the other.
+    has_data() { compgen -G "$data_dir/version-2/snapshot.*" >/dev/null && [ -d "$log_dir/version-2" ]; }
 
     # ZooKeeper deletes this file after it has started with an empty database.
-    is_bootstrapping() { [ -e "$log/initialize" ] && lists_me; }
+    is_bootstrapping() { [ -e "$log_dir/initialize" ] && is_in_membership; }
 
-    # The log was on the volume of the snapshots before it got its own, or the other way round. May be interrupted and repeated at
-    # any point.
+    # Moves the transaction log after a log volume was added or removed. Safe to interrupt and repeat.
     move_log_to_its_volume() {
-        rm -rf "$former_log/version-2.new"
-        if [ ! -d "$former_log/version-2" ]; then return; fi
-        # A volume that is left over from an earlier time may have an older log.
-        if [ ! -e "$log/version-2" ] || [ "$former_log/version-2" -nt "$log/version-2" ]; then
-            say "copying the transaction log to its other volume"
-            rm -rf "$log/version-2.new"
-            # Renamed first, so that a log of which only a part is deleted does not count as a log.
-            if [ -e "$log/version-2" ]; then
-                mv "$log/version-2" "$log/version-2.new"
-                rm -rf "$log/version-2.new"
+        rm -rf "$previous_log_dir/version-2.new"
+        if [ ! -d "$previous_log_dir/version-2" ]; then return; fi
+        # A reused volume may still have an older log.
+        if [ ! -e "$log_dir/version-2" ] || [ "$previous_log_dir/version-2" -nt "$log_dir/version-2" ]; then
+            log_message "copying the transaction log to its other volume"
+            rm -rf "$log_dir/version-2.new"
+            # The log is renamed first, so that a partly deleted log is never used.
+            if [ -e "$log_dir/version-2" ]; then
+                mv "$log_dir/version-2" "$log_dir/version-2.new"
+                rm -rf "$log_dir/version-2.new"
             fi
-            cp -R "$former_log/version-2" "$log/version-2.new"
-            (shopt -s nullglob && sync "$log/version-2.new"/* "$log/version-2.new")
-            mv "$log/version-2.new" "$log/version-2"
+            cp -R "$previous_log_dir/version-2" "$log_dir/version-2.new"
+            (shopt -s nullglob && sync "$log_dir/version-2.new"/* "$log_dir/version-2.new")
+            mv "$log_dir/version-2.new" "$log_dir/version-2"
         fi
-        sync "$log"
-        mv "$former_log/version-2" "$former_log/version-2.new"
-        rm -rf "$former_log/version-2.new"
+        sync "$log_dir"
+        mv "$previous_log_dir/version-2" "$previous_log_dir/version-2.new"
+        rm -rf "$previous_log_dir/version-2.new"
     }
 
-    belongs_to_another() {
+    # Succeeds and prints the reason if the volume belongs to another server or ensemble.
+    describe_foreign_volume() {
         local owner
-        if [ -e "$data/myid" ]; then
-            owner=$(tr -d '[:space:]' <"$data/myid")
+        if [ -e "$data_dir/myid" ]; then
+            owner=$(tr -d '[:space:]' <"$data_dir/myid")
             if [ "$owner" != "$id" ]; then
-                echo "the volume at $data belongs to server '$owner' (its myid), but $HOSTNAME is server $id"
+                echo "the volume at $data_dir belongs to server '$owner' (its myid), but $HOSTNAME is server $id"
                 return 0
             fi
         fi
-        if [ -e "$home/ensemble" ]; then
-            owner=$(tr -d '[:space:]' <"$home/ensemble")
+        if [ -e "$state_dir/ensemble" ]; then
+            owner=$(tr -d '[:space:]' <"$state_dir/ensemble")
             if [ "$owner" != "$ensemble" ]; then
-                echo "the volume at $data belongs to the ensemble $owner, but this is one of $ensemble"
+                echo "the volume at $data_dir belongs to the ensemble $owner, but this is one of $ensemble"
                 return 0
             fi
         fi
         return 1
     }
 
-    # Includes with what the data is read, the directory of ZooKeeper's version among it: after a revert, it may be readable.
-    contents() {
+    # The fingerprint includes the configuration and ZooKeeper's directory, whose name has the version, because a revert may
+    # make the data readable again.
+    data_fingerprint() {
         {
-            stat -c '%n %s %Y' "$data"/version-2/* "$log"/version-2/* 2>/dev/null || true
-            cat "$given/zoo.cfg" 2>/dev/null || true
+            stat -c '%n %s %Y' "$data_dir"/version-2/* "$log_dir"/version-2/* 2>/dev/null || true
+            cat "$configmap_dir/zoo.cfg" 2>/dev/null || true
             printf '%s\n' "${SERVER_JVMFLAGS:-}" "$PWD"
         } | cksum
     }
 
-    # A server that could not read its data does not start again with the same data, so that a start permit can be used: a pod
-    # whose server has started with its own data uses none.
-    is_known_unreadable() { [ -s "$unreadable" ] && [ "$(head -n 1 "$unreadable")" = "$(contents)" ]; }
+    # A server that failed to load its data does not retry with the same data. It waits instead, because a pod ignores start
+    # permits once its server has started.
+    is_known_unreadable() { [ -s "$unreadable_marker" ] && [ "$(head -n 1 "$unreadable_marker")" = "$(data_fingerprint)" ]; }
 
     # Prints the name of the newest transaction log if it contains only zeros, as after a power failure. An empty file does not
     # count, since ZooKeeper deletes that itself.
-    log_of_zeros() {
+    find_log_of_zeros() {
         local newest='' highest=-1 file zxid
-        for file in "$log"/version-2/log.*; do
+        for file in "$log_dir"/version-2/log.*; do
             zxid=${file##*/log.}
             if [[ $zxid =~ ^[0-9a-f]{1,16}$ ]] && ((16#$zxid > highest)); then
                 highest=$((16#$zxid))
                 newest=$file
             fi
         done
-        # The header first, so that a usual start does not read the whole file.
+        # The header is checked first, so that a normal start does not read the whole file.
         [ -s "$newest" ] && head -c 16 "$newest" | only_zeros && only_zeros <"$newest" && printf '%s\n' "${newest##*/}"
     }
 
     # Not every image has cmp.
     only_zeros() {
-        local others
-        others=$(tr -d '\0' | wc -c) && ((others == 0))
+        local nonzero
+        nonzero=$(tr -d '\0' | wc -c) && ((nonzero == 0))
     }
 
-    # Such a file holds no transaction, and no other server has writes that a start without it could overrule.
+    # A log of zeros holds no transaction, and a single server has no peers whose writes it could overrule.
     move_log_of_zeros_aside_if_alone() {
         local name
-        if has_data && lists_me && [ "$(grep -c '^server\.' "$(newest_membership)")" = 1 ] &&
-            ! belongs_to_another >/dev/null && name=$(log_of_zeros); then
-            say "moving $name, which contains only zeros, to $log"
-            mv "$log/version-2/$name" "$log/$name"
+        if has_data && is_in_membership && [ "$(grep -c '^server\.' "$(newest_membership)")" = 1 ] &&
+            ! describe_foreign_volume >/dev/null && name=$(find_log_of_zeros); then
+            log_message "moving $name, which contains only zeros, to $log_dir"
+            mv "$log_dir/version-2/$name" "$log_dir/$name"
         fi
     }
 
     # Only the latest database is kept aside, and an empty database does not replace one that has data.
-    put_aside() {
+    move_data_aside() {
         local directory
-        rm -f "$unreadable"
-        for directory in "$data" "$log"; do
+        rm -f "$unreadable_marker"
+        for directory in "$data_dir" "$log_dir"; do
             rm -f "$directory/initialize"
             if compgen -G "$directory/version-2/*.*" >/dev/null; then
-                say "putting aside what is in $directory/version-2, to $directory/aside"
+                log_message "putting aside what is in $directory/version-2, to $directory/aside"
                 mkdir -p "$directory/aside"
                 rm -rf "$directory/aside/version-2"
                 mv "$directory/version-2" "$directory/aside/version-2"
@@ -208,144 +209,143 @@ data:
         done
     }
 
-    take_membership_from_permit() {
-        mkdir -p "$home"
-        rm -f "$home"/zoo.cfg.dynamic*
-        tail -n +2 "$permit" | write "$home/zoo.cfg.dynamic"
+    write_membership_from_permit() {
+        mkdir -p "$state_dir"
+        rm -f "$state_dir"/zoo.cfg.dynamic*
+        tail -n +2 "$permit_file" | write_atomically "$state_dir/zoo.cfg.dynamic"
     }
 
-    # The volume of an ensemble that ensembled has adopted, and that its former owner used last. Its servers had their membership in a
-    # configuration that is gone with the pod. A server in standalone mode needs no myid.
+    # Succeeds for an adopted volume that ensembled has not used yet. Its membership was in the previous pod's configuration,
+    # which is gone. A standalone server has no myid.
     is_adopted() {
-        [ -s "$given/adopted-membership" ] && [ ! -e "$home/ensemble" ] && has_data &&
-            grep -q "^server\.$id=" "$given/adopted-membership" &&
-            { [ -e "$data/myid" ] || [ "$(grep -c '^server\.' "$given/adopted-membership")" = 1 ]; }
+        [ -s "$configmap_dir/adopted-membership" ] && [ ! -e "$state_dir/ensemble" ] && has_data &&
+            grep -q "^server\.$id=" "$configmap_dir/adopted-membership" &&
+            { [ -e "$data_dir/myid" ] || [ "$(grep -c '^server\.' "$configmap_dir/adopted-membership")" = 1 ]; }
     }
 
-    take_membership_of_former_owner() {
-        mkdir -p "$home"
-        rm -f "$home"/zoo.cfg.dynamic*
-        write "$home/zoo.cfg.dynamic" <"$given/adopted-membership"
+    write_adopted_membership() {
+        mkdir -p "$state_dir"
+        rm -f "$state_dir"/zoo.cfg.dynamic*
+        write_atomically "$state_dir/zoo.cfg.dynamic" <"$configmap_dir/adopted-membership"
     }
 
-    # A server on a full volume must start, since ZooKeeper makes room only then: nothing is written that is there already.
-    own_volume() {
-        mkdir -p "$home"
-        if [ "$(cat "$home/ensemble" 2>/dev/null)" != "$ensemble" ]; then write "$home/ensemble" <<<"$ensemble"; fi
-        if [ "$(cat "$data/myid" 2>/dev/null)" != "$id" ]; then write "$data/myid" <<<"$id"; fi
+    # Unchanged files are not rewritten: a server must be able to start on a full volume, because ZooKeeper purges at startup.
+    mark_volume_as_own() {
+        mkdir -p "$state_dir"
+        if [ "$(cat "$state_dir/ensemble" 2>/dev/null)" != "$ensemble" ]; then write_atomically "$state_dir/ensemble" <<<"$ensemble"; fi
+        if [ "$(cat "$data_dir/myid" 2>/dev/null)" != "$id" ]; then write_atomically "$data_dir/myid" <<<"$id"; fi
     }
   start-server.sh: |
-    # Runs, observes and stops the process of the server, and explains how it ended. Sourced by start.sh, which sets the
-    # variables.
+    # Runs, monitors and stops the server process, and explains why it exited. Sourced by start.sh, which sets the variables.
     # shellcheck shell=bash disable=SC2154
 
-    # Notifications of an election and connection attempts of some thousand clients cause less than that.
-    readonly MOVES=$((4 * 1024 * 1024))
-    readonly tell_seconds=${ENSEMBLED_TELL_SECONDS:-10}
+    # An election, or the connection attempts of a few thousand clients, move fewer bytes than this between two reports.
+    readonly PROGRESS_BYTES=$((4 * 1024 * 1024))
+    readonly report_seconds=${ENSEMBLED_TELL_SECONDS:-10}
     # ZooKeeper needs room for the next snapshot before it deletes the oldest one.
     readonly FILLING_PERCENT=80
 
-    server=
+    server_pid=
     stopping=
 
     # SIGKILL loses nothing, because ZooKeeper syncs a write to the disk before it acknowledges it. After SIGTERM, the JVM would
     # keep connections open for a while. The JVM is a child process, since process 1 cannot be killed from inside.
-    stop() {
+    stop_server() {
         local children
         stopping=yes
-        # From the shell, since the signal may arrive before the variable is set.
+        # The shell is asked for its jobs, because the signal may arrive before server_pid is set.
         children=$(jobs -p)
         if [ -z "$children" ]; then exit 143; fi
         # shellcheck disable=SC2086
         kill -KILL $children 2>/dev/null || true
     }
 
-    # Sets code. A trapped signal ends the first wait early, with a code of its own; the second wait returns the exit code of
-    # the server.
-    run() {
-        local ended=0 telling
+    # Sets the variable code to the server's exit code. A trapped signal interrupts the first wait, so a second wait gets the code.
+    run_server() {
+        local final_code=0 reporter_pid
         code=0
-        rm -f "$heap_full"
-        tell_fullness
-        # zkServer.sh makes a JVM that runs out of memory kill itself, which leaves nothing that tells why. Before that, the JVM runs
-        # the command in this variable.
-        JDK_JAVA_OPTIONS="-XX:OnOutOfMemoryError='touch $heap_full' ${JDK_JAVA_OPTIONS:-}" \
-            zkServer.sh start-foreground "$home/zoo.cfg" &
-        server=$!
-        tell_progress &
-        telling=$!
-        wait "$server" || code=$?
+        rm -f "$heap_full_marker"
+        report_volume_usage
+        # With zkServer.sh, a JVM that runs out of memory kills itself without a trace. This option makes it leave a marker first.
+        JDK_JAVA_OPTIONS="-XX:OnOutOfMemoryError='touch $heap_full_marker' ${JDK_JAVA_OPTIONS:-}" \
+            zkServer.sh start-foreground "$state_dir/zoo.cfg" &
+        server_pid=$!
+        report_progress &
+        reporter_pid=$!
+        wait "$server_pid" || code=$?
         if [ -n "$stopping" ]; then
-            wait "$server" || ended=$?
-            # 127: the first wait has returned it.
-            if [ "$ended" != 127 ]; then code=$ended; fi
+            wait "$server_pid" || final_code=$?
+            # 127 means that the first wait has already returned the exit code.
+            if [ "$final_code" != 127 ]; then code=$final_code; fi
         fi
-        kill "$telling" 2>/dev/null || true
+        kill "$reporter_pid" 2>/dev/null || true
     }
 
-    # The bytes that the server has read and written, and the bytes received over the network, because the kernel does not count
-    # every way in which a JVM reads from a socket.
-    moved() {
+    # Prints the bytes that the server has read and written, plus the bytes received over the network. The kernel's I/O counters
+    # miss some ways in which a JVM reads from a socket.
+    bytes_moved() {
         local sum=0 name value
         while read -r name value; do
             if [[ $name == [rw]char: ]]; then sum=$((sum + value)); fi
-        done < <(cat "/proc/$server/io" 2>/dev/null)
+        done < <(cat "/proc/$server_pid/io" 2>/dev/null)
         while IFS=$': \t' read -r name value _; do
             if [[ $name != lo && $value =~ ^[0-9]+$ ]]; then sum=$((sum + value)); fi
         done </proc/net/dev
         printf '%s\n' "$sum"
     }
 
-    # ensembled reads these lines from the log, once in a while.
-    tell_fullness() {
+    # ensembled parses these lines in the container's log.
+    report_volume_usage() {
         local percent path
         while read -r _ _ _ _ percent path; do
             if [[ $percent =~ ^[0-9]+%$ ]] && ((${percent%\%} >= FILLING_PERCENT)); then
-                say "the volume at $path is ${percent%\%} percent full"
+                log_message "the volume at $path is ${percent%\%} percent full"
             fi
-        done < <(df -P "$data" "$log" 2>/dev/null | sort -u -k 1,1)
+        done < <(df -P "$data_dir" "$log_dir" 2>/dev/null | sort -u -k 1,1)
     }
 
-    # A server that loads data or syncs does not report progress, and cannot be distinguished from a server without a leader.
-    # ensembled reads these lines from the log of a member that is late.
-    tell_progress() {
+    # From outside, a server that loads data or syncs looks like a server without a leader. ensembled parses these lines in the
+    # log of a late member.
+    report_progress() {
         local first before now next=$((SECONDS + 60))
-        first=$(moved)
+        first=$(bytes_moved)
         now=$first
-        while sleep "$tell_seconds"; do
+        while sleep "$report_seconds"; do
             if ((SECONDS >= next)); then
                 next=$((SECONDS + 60))
-                tell_fullness
+                report_volume_usage
             fi
             before=$now
-            now=$(moved)
-            if ((now - before >= MOVES)) && ! bash "$given/ready.sh" >/dev/null 2>&1; then
-                say "not serving yet, and moves data: $((now - first)) bytes since it was started"
+            now=$(bytes_moved)
+            if ((now - before >= PROGRESS_BYTES)) && ! bash "$configmap_dir/ready.sh" >/dev/null 2>&1; then
+                log_message "not serving yet, and moves data: $((now - first)) bytes since it was started"
             fi
         done
     }
 
     # A full disk, or an I/O error, does not mean that the data is corrupt.
-    cannot_read_its_data() {
-        grep -q 'Unable to load database on disk' "$troubles" &&
-            ! grep -qE 'No space left|Permission denied|Read-only file system|Input/output error|OutOfMemoryError' "$troubles"
+    failed_to_load_data() {
+        grep -q 'Unable to load database on disk' "$error_log" &&
+            ! grep -qE 'No space left|Permission denied|Read-only file system|Input/output error|OutOfMemoryError' "$error_log"
     }
 
-    # The errors without their stack traces.
-    words() { grep -vE $'^\t+(at|\.\.\.|Suppressed:) ' "$troubles"; }
+    errors_without_stack_traces() { grep -vE $'^\t+(at|\.\.\.|Suppressed:) ' "$error_log"; }
 
-    # For a server that exited without a signal.
-    explain() {
-        if [ -e "$heap_full" ]; then
-            { if [ -s "$troubles" ]; then words; fi; echo "java.lang.OutOfMemoryError: the heap is full"; } | leave_word
+    # Writes the termination message of a server that exited by itself.
+    explain_exit() {
+        if [ -e "$heap_full_marker" ]; then
+            {
+                if [ -s "$error_log" ]; then errors_without_stack_traces; fi
+                echo "java.lang.OutOfMemoryError: the heap is full"
+            } | write_termination_message
             return
         fi
-        if [ ! -s "$troubles" ]; then return; fi
-        if [ "$code" != 0 ] && cannot_read_its_data; then
+        if [ ! -s "$error_log" ]; then return; fi
+        if [ "$code" != 0 ] && failed_to_load_data; then
             code=$CORRUPT
-            { contents && words; } | write "$unreadable" || say "cannot write to $unreadable"
+            { data_fingerprint && errors_without_stack_traces; } | write_atomically "$unreadable_marker" || log_message "cannot write to $unreadable_marker"
         fi
-        words | leave_word
+        errors_without_stack_traces | write_termination_message
     }
   start.sh: |
     #!/bin/bash
@@ -354,205 +354,206 @@ data:
     # A server with its own data and a membership that lists it starts without a start permit. Any other server must not vote,
     # and waits for a start permit for this pod:
     #   bootstrap  start with an empty database, together with the other bootstrap members
-    #   join       put the data on the disk aside, and sync with the leader
-    #   restore    take the data on the disk, which was restored from the ensemble that is named after this word
-    # The start permit is an annotation of the pod. Its first line is one of these words, then follows the membership, and a comment
-    # with the UID of the pod: backup tools re-create pods with their annotations, and a permit must not hold for the copy.
+    #   join       move the data on the disk aside, and sync with the leader
+    #   restore    use the data on the disk, which was restored from the ensemble whose name follows this word
+    # The start permit is an annotation of the pod. It consists of one of these words, the membership, and a comment with the UID
+    # of the pod. Backup tools re-create pods with their annotations, and a permit must not be valid for such a copy.
     set -euo pipefail
 
-    readonly given=${ENSEMBLED_CONFIG:-/ensembled}
-    readonly data=${ENSEMBLED_DATA:-/data}
-    readonly log=${ENSEMBLED_DATALOG:-/datalog}
-    readonly former_log=${ENSEMBLED_FORMER_DATALOG:-/ensembled-former-datalog}
-    readonly conf=${ENSEMBLED_CONF:-/conf}
-    readonly permit=${ENSEMBLED_START_PERMIT:-/ensembled-start-permit}/start-permit
-    readonly super=${ENSEMBLED_SUPER:-/ensembled-super}/digest
-    readonly users=${ENSEMBLED_USERS:-/ensembled-users}
-    readonly troubles=${ENSEMBLED_LOGS:-/logs}/troubles.log
-    readonly heap_full=${troubles%/*}/heap-full
-    readonly last_words=${ENSEMBLED_LAST_WORDS:-/dev/termination-log}
+    readonly configmap_dir=${ENSEMBLED_CONFIG:-/ensembled}
+    readonly data_dir=${ENSEMBLED_DATA:-/data}
+    readonly log_dir=${ENSEMBLED_DATALOG:-/datalog}
+    readonly previous_log_dir=${ENSEMBLED_FORMER_DATALOG:-/ensembled-former-datalog}
+    readonly conf_dir=${ENSEMBLED_CONF:-/conf}
+    readonly permit_file=${ENSEMBLED_START_PERMIT:-/ensembled-start-permit}/start-permit
+    readonly super_digest_file=${ENSEMBLED_SUPER:-/ensembled-super}/digest
+    readonly users_dir=${ENSEMBLED_USERS:-/ensembled-users}
+    readonly error_log=${ENSEMBLED_LOGS:-/logs}/troubles.log
+    readonly heap_full_marker=${error_log%/*}/heap-full
+    readonly termination_log=${ENSEMBLED_LAST_WORDS:-/dev/termination-log}
     readonly wait_seconds=${ENSEMBLED_WAIT_SECONDS:-10}
     readonly first_id=${ENSEMBLED_FIRST_ID:-1}
     readonly ensemble=${ENSEMBLED_ENSEMBLE:?the ensemble that this server belongs to}
-    readonly pod=${ENSEMBLED_POD_UID:?the UID of this pod}
-    readonly home=$data/ensembled
-    readonly unreadable=$home/unreadable
-    # Kept for as long as the pod exists, so not on the volume. Backup tools may restore this directory into another pod, too.
-    readonly used=$conf/ensembled-start-permit-used-$pod
+    readonly pod_uid=${ENSEMBLED_POD_UID:?the UID of this pod}
+    readonly state_dir=$data_dir/ensembled
+    readonly unreadable_marker=$state_dir/unreadable
+    # This marker must last only as long as the pod, so it is not on the volume. Its name has the pod's UID, because backup tools
+    # may restore this directory into another pod.
+    readonly permit_used_marker=$conf_dir/ensembled-start-permit-used-$pod_uid
 
     # Exit codes, which ensembled reads.
     readonly BLANK=81 FOREIGN=82 CORRUPT=83
 
     id=
 
-    say() { printf 'ensembled: %s\n' "$*" >&2; }
+    log_message() { printf 'ensembled: %s\n' "$*" >&2; }
 
-    # Writes the end of the standard input to where `kubectl describe` shows it for a container that ended.
-    leave_word() { tail -c 1000 >"$last_words" || say "cannot write to $last_words"; }
+    # Writes the end of the standard input to the termination message, which `kubectl describe` shows.
+    write_termination_message() { tail -c 1000 >"$termination_log" || log_message "cannot write to $termination_log"; }
 
     fail() {
         local code=$1
         shift
-        say "$*"
-        leave_word <<<"$*"
+        log_message "$*"
+        write_termination_message <<<"$*"
         exit "$code"
     }
 
     # shellcheck source-path=SCRIPTDIR source=start-disk.sh
-    source "$given/start-disk.sh"
+    source "$configmap_dir/start-disk.sh"
     # shellcheck source-path=SCRIPTDIR source=start-server.sh
-    source "$given/start-server.sh"
-    trap stop TERM INT
+    source "$configmap_dir/start-server.sh"
+    trap stop_server TERM INT
 
-    who_am_i() {
+    read_server_id() {
         local ordinal=${HOSTNAME##*-}
         [[ $ordinal =~ ^[0-9]+$ ]] || fail 1 "the host name $HOSTNAME does not end in an ordinal"
         id=$((10#$ordinal + first_id))
     }
 
-    has_permit() { grep -qsxF "# pod $pod" "$permit"; }
+    has_permit() { grep -qsxF "# pod $pod_uid" "$permit_file"; }
 
     permitted_to() {
-        local how=
-        if has_permit; then read -r how <"$permit" || true; fi
-        [ "$how" = "$1" ]
+        local action=
+        if has_permit; then read -r action <"$permit_file" || true; fi
+        [ "$action" = "$1" ]
     }
 
-    newly_permitted_to() { [ ! -e "$used" ] && permitted_to "$1"; }
+    newly_permitted_to() { [ ! -e "$permit_used_marker" ] && permitted_to "$1"; }
 
-    # May be interrupted and repeated at any point: the mark that the start permit was used is written last.
-    join() {
-        say "server $id has a permit to join"
-        put_aside
-        take_membership_from_permit
-        own_volume
-        echo join >"$used"
+    # Safe to interrupt and repeat, because the permit is marked as used last.
+    prepare_join() {
+        log_message "server $id has a permit to join"
+        move_data_aside
+        write_membership_from_permit
+        mark_volume_as_own
+        echo join >"$permit_used_marker"
     }
 
-    bootstrap() {
-        say "server $id has a permit to bootstrap the ensemble"
-        put_aside
-        take_membership_from_permit
-        own_volume
-        # In the directory of the log: if log and snapshots are separate, ZooKeeper looks for the file there.
-        : | write "$log/initialize"
-        echo bootstrap >"$used"
+    prepare_bootstrap() {
+        log_message "server $id has a permit to bootstrap the ensemble"
+        move_data_aside
+        write_membership_from_permit
+        mark_volume_as_own
+        # ZooKeeper looks for this file in the log directory.
+        : | write_atomically "$log_dir/initialize"
+        echo bootstrap >"$permit_used_marker"
     }
 
-    # No committed membership lists a learner before it joins, so ZooKeeper's newest file does not list it; after a crash during
-    # its first sync it has no data yet. It observes until it has joined, so it has no vote.
-    goes_on_joining() {
-        [ -e "$used" ] && permitted_to join && { ! lists_me || { ! has_data && [ "$(cat "$used")" = join ]; }; }
+    # A joining server is in no committed membership yet, and has no data if it crashed during its first sync. It may start
+    # again, because it is an observer without a vote until it has joined.
+    is_still_joining() {
+        [ -e "$permit_used_marker" ] && permitted_to join && { ! is_in_membership || { ! has_data && [ "$(cat "$permit_used_marker")" = join ]; }; }
     }
 
     await_permit() {
-        local ends=$((SECONDS + wait_seconds))
-        say "$1; waiting for a start permit"
-        until newly_permitted_to join || newly_permitted_to bootstrap || newly_permitted_to_restore || [ -e "$used" ] || ((SECONDS >= ends)); do
+        local deadline=$((SECONDS + wait_seconds))
+        log_message "$1; waiting for a start permit"
+        until newly_permitted_to join || newly_permitted_to bootstrap || newly_permitted_to_restore || [ -e "$permit_used_marker" ] || ((SECONDS >= deadline)); do
             sleep 0.2
         done
     }
 
-    # Its data cannot be used, so it starts only with a start permit.
+    # A server whose data is unusable starts only with a permit to join.
     await_permit_to_join() {
-        local code=$1 reason=$2 otherwise=$3
+        local code=$1 reason=$2 failure_suffix=$3
         await_permit "$reason"
-        newly_permitted_to join || fail "$code" "$reason$otherwise"
-        join
+        newly_permitted_to join || fail "$code" "$reason$failure_suffix"
+        prepare_join
     }
 
-    # Only for a volume of the ensemble that the permit names.
+    # The permit is valid only for a volume of the ensemble that it names.
     newly_permitted_to_restore() {
-        local how='' former=''
-        if [ -e "$used" ] || ! has_permit || [ ! -s "$home/ensemble" ]; then return 1; fi
-        read -r how former <"$permit" || true
-        [ "$how" = restore ] && [ "$former" = "$(tr -d '[:space:]' <"$home/ensemble")" ] &&
-            [ "$(tr -d '[:space:]' <"$data/myid")" = "$id" ] && has_data
+        local action='' origin=''
+        if [ -e "$permit_used_marker" ] || ! has_permit || [ ! -s "$state_dir/ensemble" ]; then return 1; fi
+        read -r action origin <"$permit_file" || true
+        [ "$action" = restore ] && [ "$origin" = "$(tr -d '[:space:]' <"$state_dir/ensemble")" ] &&
+            [ "$(tr -d '[:space:]' <"$data_dir/myid")" = "$id" ] && has_data
     }
 
-    # May be interrupted and repeated at any point.
-    restore() {
-        say "server $id has a permit to take the data that was restored from $(cat "$home/ensemble")"
-        take_membership_from_permit
-        own_volume
-        echo restore >"$used"
+    # Safe to interrupt and repeat.
+    prepare_restore() {
+        log_message "server $id has a permit to take the data that was restored from $(cat "$state_dir/ensemble")"
+        write_membership_from_permit
+        mark_volume_as_own
+        echo restore >"$permit_used_marker"
     }
 
-    # Returns when the server may start; ends the container otherwise.
-    pass() {
+    # Returns if the server may start, and exits otherwise.
+    check_start() {
         local reason
         if newly_permitted_to join; then
-            join
-        elif reason=$(belongs_to_another); then
+            prepare_join
+        elif reason=$(describe_foreign_volume); then
             await_permit "$reason"
             if newly_permitted_to_restore; then
-                restore
+                prepare_restore
             elif newly_permitted_to join; then
-                join
+                prepare_join
             else
                 fail $FOREIGN "$reason: not starting on it"
             fi
         elif is_adopted; then
-            say "server $id takes over the data of its former owner"
-            take_membership_of_former_owner
-        elif goes_on_joining; then
-            take_membership_from_permit
-        elif has_data && lists_me && reason=$(log_of_zeros); then
+            log_message "server $id takes over the data of its former owner"
+            write_adopted_membership
+        elif is_still_joining; then
+            write_membership_from_permit
+        elif has_data && is_in_membership && reason=$(find_log_of_zeros); then
             await_permit_to_join $CORRUPT "the newest transaction log, $reason, contains only zeros" ""
         elif is_known_unreadable; then
             await_permit_to_join $CORRUPT "server $id could not read its data when it started last" \
-                ": $(tail -n +2 "$unreadable")"
-        elif has_data && ! lists_me; then
+                ": $(tail -n +2 "$unreadable_marker")"
+        elif has_data && ! is_in_membership; then
             await_permit_to_join $BLANK "the membership that server $id saw last does not list it: it was removed" \
                 ", and has no permit to join"
         elif ! has_data && ! is_bootstrapping; then
-            reason="server $id finds no data at $data and $log"
+            reason="server $id finds no data at $data_dir and $log_dir"
             await_permit "$reason"
             if newly_permitted_to join; then
-                join
+                prepare_join
             elif newly_permitted_to bootstrap; then
-                bootstrap
+                prepare_bootstrap
             else
                 fail $BLANK "$reason, and has no permit to start without"
             fi
         fi
     }
 
-    configure() {
+    write_configuration() {
         local membership
         membership=$(newest_membership)
-        own_volume
-        # From now on the other members may depend on the data of this server: after a restart of the container, a start permit
-        # that arrived later must not put it aside.
-        [ -e "$used" ] || echo own >"$used"
-        # Each start writes it, so it need not survive a crash; the former one leaves its place on a full volume.
-        rm -f "$home/zoo.cfg"
+        mark_volume_as_own
+        # From now on, the other members may depend on this server's data. A permit that arrives later must not move the data
+        # aside when the container restarts.
+        [ -e "$permit_used_marker" ] || echo own >"$permit_used_marker"
+        # Each start writes zoo.cfg, so it need not survive a crash. Deleting the previous file first makes room on a full volume.
+        rm -f "$state_dir/zoo.cfg"
         {
-            cat "$given/zoo.cfg"
+            cat "$configmap_dir/zoo.cfg"
             printf 'dynamicConfigFile=%s\n' "$membership"
-            if [ -s "$super" ]; then
-                printf 'DigestAuthenticationProvider.superDigest=super:%s\n' "$(cat "$super")"
+            if [ -s "$super_digest_file" ]; then
+                printf 'DigestAuthenticationProvider.superDigest=super:%s\n' "$(cat "$super_digest_file")"
             fi
-        } >"$home/zoo.cfg"
-        cp "$given/logback.xml" "$conf/logback.xml"
-        rm -f "$troubles"
-        say "server $id of $ensemble, membership from $membership"
+        } >"$state_dir/zoo.cfg"
+        cp "$configmap_dir/logback.xml" "$conf_dir/logback.xml"
+        rm -f "$error_log"
+        log_message "server $id of $ensemble, membership from $membership"
     }
 
-    # ZooKeeper reads the users of clients from a JAAS file, in which passwords are quoted. Java replaces ${NAME} there by a system
-    # property, and has no escape for it, so the dollar is such a property.
+    # ZooKeeper reads users from a JAAS file with quoted passwords. Java replaces ${NAME} there with a system property and has
+    # no escape for that, so the dollar sign itself is written as a property.
     configure_users() {
         # shellcheck disable=SC2016
         local file password property='${' dollar='${ensembled.dollar}{'
-        if ! compgen -G "$users/*" >/dev/null; then return; fi
+        if ! compgen -G "$users_dir/*" >/dev/null; then return; fi
         {
             printf 'Server {\n  org.apache.zookeeper.server.auth.DigestLoginModule required'
-            for file in "$users"/*; do
+            for file in "$users_dir"/*; do
                 password=$(cat "$file")
                 password=${password%$'\r'}
                 # A line break would end the quoted text, and the server would not start.
                 if [[ $password == *[[:cntrl:]]* ]]; then
-                    say "the password of the user ${file##*/} has control characters: this user cannot log in"
+                    log_message "the password of the user ${file##*/} has control characters: this user cannot log in"
                     continue
                 fi
                 password=${password//\\/\\\\}
@@ -560,19 +561,19 @@ data:
                 printf '\n  user_%s="%s"' "${file##*/}" "${password//"$property"/"$dollar"}"
             done
             printf ';\n};\n'
-        } | (umask 077 && cat >"$conf/users.jaas")
-        export JVMFLAGS="-Djava.security.auth.login.config=$conf/users.jaas -Densembled.dollar=$ ${JVMFLAGS:-}"
+        } | (umask 077 && cat >"$conf_dir/users.jaas")
+        export JVMFLAGS="-Djava.security.auth.login.config=$conf_dir/users.jaas -Densembled.dollar=$ ${JVMFLAGS:-}"
     }
 
-    who_am_i
+    read_server_id
     move_log_to_its_volume
     move_log_of_zeros_aside_if_alone
-    pass
-    configure
+    check_start
+    write_configuration
     configure_users
-    run
-    if [ -z "$stopping" ]; then explain; fi
-    say "the server ended with code $code"
+    run_server
+    if [ -z "$stopping" ]; then explain_exit; fi
+    log_message "the server ended with code $code"
     exit "$code"
   zoo.cfg: |
     4lw.commands.whitelist=conf,mntr,ruok,srvr
@@ -601,7 +602,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 0b623e376f
+    ensembled.dev/applied: 86d51826c6
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -609,7 +610,7 @@ metadata:
     app.kubernetes.io/instance: dev
     app.kubernetes.io/managed-by: ensembled
     app.kubernetes.io/name: zookeeper
-  name: dev-config-8298995a97
+  name: dev-config-fc10868098
   namespace: zookeeper
 ---
 apiVersion: v1
@@ -704,7 +705,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 29c6c68c15
+    ensembled.dev/applied: 609f283f45
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -731,7 +732,7 @@ spec:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "conf,logs,tmp"
-        ensembled.dev/aspect-config: 8298995a97
+        ensembled.dev/aspect-config: fc10868098
         ensembled.dev/aspect-credentials: b0efbbc430
         ensembled.dev/aspect-image: "4e34561843"
         ensembled.dev/aspect-jvm: a6eca8cdf4
@@ -857,7 +858,7 @@ spec:
       - emptyDir: {}
         name: tmp
       - configMap:
-          name: dev-config-8298995a97
+          name: dev-config-fc10868098
         name: ensembled-config
       - downwardAPI:
           items:
@@ -910,7 +911,7 @@ data:
           <pattern>%d{ISO8601} [myid:%X{myid}] - %-5p [%t:%C{1}@%L] - %m%n</pattern>
         </encoder>
       </appender>
-      <!-- Read when the server has ended, to tell why. -->
+      <!-- start.sh reads this file to report why the server exited. -->
       <appender name="TROUBLES" class="ch.qos.logback.core.rolling.RollingFileAppender">
         <file>${zookeeper.log.dir:-/logs}/troubles.log</file>
         <filter class="ch.qos.logback.classic.filter.ThresholdFilter">
@@ -939,12 +940,12 @@ data:
     </configuration>
   ready.sh: |
     #!/bin/bash
-    # Ready only while the server reports that it serves requests. An open port, "imok" or status 200 of the AdminServer do not
-    # mean that.
+    # A pod is ready only while its server reports that it serves requests. An open port, "imok" or the AdminServer's status 200
+    # do not prove that.
 
-    # "SERVER STATE - ZAB STATE[ - SYNC MODE]": it serves in the state broadcast, whatever the mode of its last sync was. The
-    # case of the letter i depends on the locale of the server.
-    serves() {
+    # The state has the form "SERVER STATE - ZAB STATE[ - SYNC MODE]". A server serves in the ZAB state broadcast, with any sync
+    # mode. The case of the letter i depends on the server's locale.
+    is_serving() {
         case ${1%% - *} in
         follow*ng | lead*ng | observ*ng) ;;
         *) return 1 ;;
@@ -955,20 +956,20 @@ data:
         esac
     }
 
-    # The second port is that of a server that accepts clients of other hosts only with TLS.
+    # A server that requires TLS from other hosts has its plaintext port at 2182.
     { exec 3<>"/dev/tcp/127.0.0.1/${ENSEMBLED_CLIENT_PORT:-2181}" || exec 3<>/dev/tcp/127.0.0.1/2182; } 2>/dev/null || exit 1
     printf mntr >&3
-    # The whole answer is read, since a server logs an error for each one that it cannot send. What has arrived in time counts.
+    # The whole response is read, because a server logs an error if it cannot send it. After a timeout, the partial response counts.
     state=$(timeout 2 cat <&3 | sed -n $'s/^zk_peer_state\t//p')
-    if serves "$state"; then exit 0; fi
+    if is_serving "$state"; then exit 0; fi
     echo "not serving: ${state:-the server does not tell its state}"
     exit 1
   start-disk.sh: |
     # Reads and changes the data on the volumes of a server. Sourced by start.sh, which sets the variables.
     # shellcheck shell=bash disable=SC2154
 
-    # A file that exists is complete: it is renamed to its name after its content is on the disk.
-    write() {
+    # Writes the standard input to a file, which gets its name only after its content is on the disk.
+    write_atomically() {
         cat >"$1.new"
         sync "$1.new"
         mv "$1.new" "$1"
@@ -976,8 +977,8 @@ data:
 
     # ZooKeeper writes each committed membership to zoo.cfg.dynamic.VERSION (in hex) beside its configuration file.
     newest_membership() {
-        local newest=$home/zoo.cfg.dynamic highest=-1 file version
-        for file in "$home"/zoo.cfg.dynamic.*; do
+        local newest=$state_dir/zoo.cfg.dynamic highest=-1 file version
+        for file in "$state_dir"/zoo.cfg.dynamic.*; do
             version=${file##*.}
             if [[ $version =~ ^[0-9a-f]{1,16}$ ]] && ((16#$version > highest)); then
                 highest=$((16#$version))
@@ -987,108 +988,109 @@ data:
         printf '%s\n' "$newest"
     }
 
-    lists_me() { grep -qs "^server\.$id=" "$(newest_membership)"; }
+    is_in_membership() { grep -qs "^server\.$id=" "$(newest_membership)"; }
 
-    # One volume may be lost without the other: a database consists of a snapshot and the directory of the log.
-    has_data() { compgen -G "$data/version-2/snapshot.*" >/dev/null && [ -d "$log/version-2" ]; }
+    # A database needs both a snapshot and the log directory, because one volume may be lost without the other.
+    has_data() { compgen -G "$data_dir/version-2/snapshot.*" >/dev/null && [ -d "$log_dir/version-2" ]; }
 
     # ZooKeeper deletes this file after it has started with an empty database.
-    is_bootstrapping() { [ -e "$log/initialize" ] && lists_me; }
+    is_bootstrapping() { [ -e "$log_dir/initialize" ] && is_in_membership; }
 
-    # The log was on the volume of the snapshots before it got its own, or the other way round. May be interrupted and repeated at
-    # any point.
+    # Moves the transaction log after a log volume was added or removed. Safe to interrupt and repeat.
     move_log_to_its_volume() {
-        rm -rf "$former_log/version-2.new"
-        if [ ! -d "$former_log/version-2" ]; then return; fi
-        # A volume that is left over from an earlier time may have an older log.
-        if [ ! -e "$log/version-2" ] || [ "$former_log/version-2" -nt "$log/version-2" ]; then
-            say "copying the transaction log to its other volume"
-            rm -rf "$log/version-2.new"
-            # Renamed first, so that a log of which only a part is deleted does not count as a log.
-            if [ -e "$log/version-2" ]; then
-                mv "$log/version-2" "$log/version-2.new"
-                rm -rf "$log/version-2.new"
+        rm -rf "$previous_log_dir/version-2.new"
+        if [ ! -d "$previous_log_dir/version-2" ]; then return; fi
+        # A reused volume may still have an older log.
+        if [ ! -e "$log_dir/version-2" ] || [ "$previous_log_dir/version-2" -nt "$log_dir/version-2" ]; then
+            log_message "copying the transaction log to its other volume"
+            rm -rf "$log_dir/version-2.new"
+            # The log is renamed first, so that a partly deleted log is never used.
+            if [ -e "$log_dir/version-2" ]; then
+                mv "$log_dir/version-2" "$log_dir/version-2.new"
+                rm -rf "$log_dir/version-2.new"
             fi
-            cp -R "$former_log/version-2" "$log/version-2.new"
-            (shopt -s nullglob && sync "$log/version-2.new"/* "$log/version-2.new")
-            mv "$log/version-2.new" "$log/version-2"
+            cp -R "$previous_log_dir/version-2" "$log_dir/version-2.new"
+            (shopt -s nullglob && sync "$log_dir/version-2.new"/* "$log_dir/version-2.new")
+            mv "$log_dir/version-2.new" "$log_dir/version-2"
         fi
-        sync "$log"
-        mv "$former_log/version-2" "$former_log/version-2.new"
-        rm -rf "$former_log/version-2.new"
+        sync "$log_dir"
+        mv "$previous_log_dir/version-2" "$previous_log_dir/version-2.new"
+        rm -rf "$previous_log_dir/version-2.new"
     }
 
-    belongs_to_another() {
+    # Succeeds and prints the reason if the volume belongs to another server or ensemble.
+    describe_foreign_volume() {
         local owner
-        if [ -e "$data/myid" ]; then
-            owner=$(tr -d '[:space:]' <"$data/myid")
+        if [ -e "$data_dir/myid" ]; then
+            owner=$(tr -d '[:space:]' <"$data_dir/myid")
             if [ "$owner" != "$id" ]; then
-                echo "the volume at $data belongs to server '$owner' (its myid), but $HOSTNAME is server $id"
+                echo "the volume at $data_dir belongs to server '$owner' (its myid), but $HOSTNAME is server $id"
                 return 0
             fi
         fi
-        if [ -e "$home/ensemble" ]; then
-            owner=$(tr -d '[:space:]' <"$home/ensemble")
+        if [ -e "$state_dir/ensemble" ]; then
+            owner=$(tr -d '[:space:]' <"$state_dir/ensemble")
             if [ "$owner" != "$ensemble" ]; then
-                echo "the volume at $data belongs to the ensemble $owner, but this is one of $ensemble"
+                echo "the volume at $data_dir belongs to the ensemble $owner, but this is one of $ensemble"
                 return 0
             fi
         fi
         return 1
     }
 
-    # Includes with what the data is read, the directory of ZooKeeper's version among it: after a revert, it may be readable.
-    contents() {
+    # The fingerprint includes the configuration and ZooKeeper's directory, whose name has the version, because a revert may
+    # make the data readable again.
+    data_fingerprint() {
         {
-            stat -c '%n %s %Y' "$data"/version-2/* "$log"/version-2/* 2>/dev/null || true
-            cat "$given/zoo.cfg" 2>/dev/null || true
+            stat -c '%n %s %Y' "$data_dir"/version-2/* "$log_dir"/version-2/* 2>/dev/null || true
+            cat "$configmap_dir/zoo.cfg" 2>/dev/null || true
             printf '%s\n' "${SERVER_JVMFLAGS:-}" "$PWD"
         } | cksum
     }
 
-    # A server that could not read its data does not start again with the same data, so that a start permit can be used: a pod
-    # whose server has started with its own data uses none.
-    is_known_unreadable() { [ -s "$unreadable" ] && [ "$(head -n 1 "$unreadable")" = "$(contents)" ]; }
+    # A server that failed to load its data does not retry with the same data. It waits instead, because a pod ignores start
+    # permits once its server has started.
+    is_known_unreadable() { [ -s "$unreadable_marker" ] && [ "$(head -n 1 "$unreadable_marker")" = "$(data_fingerprint)" ]; }
 
     # Prints the name of the newest transaction log if it contains only zeros, as after a power failure. An empty file does not
     # count, since ZooKeeper deletes that itself.
-    log_of_zeros() {
+    find_log_of_zeros() {
         local newest='' highest=-1 file zxid
-        for file in "$log"/version-2/log.*; do
+        for file in "$log_dir"/version-2/log.*; do
             zxid=${file##*/log.}
             if [[ $zxid =~ ^[0-9a-f]{1,16}$ ]] && ((16#$zxid > highest)); then
                 highest=$((16#$zxid))
                 newest=$file
             fi
         done
-        # The header first, so that a usual start does not read the whole file.
+        # The header is checked first, so that a normal start does not read the whole file.
         [ -s "$newest" ] && head -c 16 "$newest" | only_zeros && only_zeros <"$newest" && printf '%s\n' "${newest##*/}"
     }
 
     # Not every image has cmp.
     only_zeros() {
-        local others
-        others=$(tr -d '\0' | wc -c) && ((others == 0))
+        local nonzero
+        nonzero=$(tr -d '\0' | wc -c) && ((nonzero == 0))
     }
 
-    # Such a file holds no transaction, and no other server has writes that a start without it could overrule.
+    # A log of zeros holds no transaction, and a single server has no peers whose writes it could overrule.
     move_log_of_zeros_aside_if_alone() {
         local name
-        if has_data && lists_me && [ "$(grep -c '^server\.' "$(newest_membership)")" = 1 ] &&
-            ! belongs_to_another >/dev/null && name=$(log_of_zeros); then
-            say "moving $name, which contains only zeros, to $log"
-            mv "$log/version-2/$name" "$log/$name"
+        if has_data && is_in_membership && [ "$(grep -c '^server\.' "$(newest_membership)")" = 1 ] &&
+            ! describe_foreign_volume >/dev/null && name=$(find_log_of_zeros); then
+            log_message "moving $name, which contains only zeros, to $log_dir"
+            mv "$log_dir/version-2/$name" "$log_dir/$name"
         fi
     }
 
     # Only the latest database is kept aside, and an empty database does not replace one that has data.
-    put_aside() {
+    move_data_aside() {
         local directory
-        rm -f "$unreadable"
-        for directory in "$data" "$log"; do
+        rm -f "$unreadable_marker"
+        for directory in "$data_dir" "$log_dir"; do
             rm -f "$directory/initialize"
             if compgen -G "$directory/version-2/*.*" >/dev/null; then
-                say "putting aside what is in $directory/version-2, to $directory/aside"
+                log_message "putting aside what is in $directory/version-2, to $directory/aside"
                 mkdir -p "$directory/aside"
                 rm -rf "$directory/aside/version-2"
                 mv "$directory/version-2" "$directory/aside/version-2"
@@ -1098,144 +1100,143 @@ data:
         done
     }
 
-    take_membership_from_permit() {
-        mkdir -p "$home"
-        rm -f "$home"/zoo.cfg.dynamic*
-        tail -n +2 "$permit" | write "$home/zoo.cfg.dynamic"
+    write_membership_from_permit() {
+        mkdir -p "$state_dir"
+        rm -f "$state_dir"/zoo.cfg.dynamic*
+        tail -n +2 "$permit_file" | write_atomically "$state_dir/zoo.cfg.dynamic"
     }
 
-    # The volume of an ensemble that ensembled has adopted, and that its former owner used last. Its servers had their membership in a
-    # configuration that is gone with the pod. A server in standalone mode needs no myid.
+    # Succeeds for an adopted volume that ensembled has not used yet. Its membership was in the previous pod's configuration,
+    # which is gone. A standalone server has no myid.
     is_adopted() {
-        [ -s "$given/adopted-membership" ] && [ ! -e "$home/ensemble" ] && has_data &&
-            grep -q "^server\.$id=" "$given/adopted-membership" &&
-            { [ -e "$data/myid" ] || [ "$(grep -c '^server\.' "$given/adopted-membership")" = 1 ]; }
+        [ -s "$configmap_dir/adopted-membership" ] && [ ! -e "$state_dir/ensemble" ] && has_data &&
+            grep -q "^server\.$id=" "$configmap_dir/adopted-membership" &&
+            { [ -e "$data_dir/myid" ] || [ "$(grep -c '^server\.' "$configmap_dir/adopted-membership")" = 1 ]; }
     }
 
-    take_membership_of_former_owner() {
-        mkdir -p "$home"
-        rm -f "$home"/zoo.cfg.dynamic*
-        write "$home/zoo.cfg.dynamic" <"$given/adopted-membership"
+    write_adopted_membership() {
+        mkdir -p "$state_dir"
+        rm -f "$state_dir"/zoo.cfg.dynamic*
+        write_atomically "$state_dir/zoo.cfg.dynamic" <"$configmap_dir/adopted-membership"
     }
 
-    # A server on a full volume must start, since ZooKeeper makes room only then: nothing is written that is there already.
-    own_volume() {
-        mkdir -p "$home"
-        if [ "$(cat "$home/ensemble" 2>/dev/null)" != "$ensemble" ]; then write "$home/ensemble" <<<"$ensemble"; fi
-        if [ "$(cat "$data/myid" 2>/dev/null)" != "$id" ]; then write "$data/myid" <<<"$id"; fi
+    # Unchanged files are not rewritten: a server must be able to start on a full volume, because ZooKeeper purges at startup.
+    mark_volume_as_own() {
+        mkdir -p "$state_dir"
+        if [ "$(cat "$state_dir/ensemble" 2>/dev/null)" != "$ensemble" ]; then write_atomically "$state_dir/ensemble" <<<"$ensemble"; fi
+        if [ "$(cat "$data_dir/myid" 2>/dev/null)" != "$id" ]; then write_atomically "$data_dir/myid" <<<"$id"; fi
     }
   start-server.sh: |
-    # Runs, observes and stops the process of the server, and explains how it ended. Sourced by start.sh, which sets the
-    # variables.
+    # Runs, monitors and stops the server process, and explains why it exited. Sourced by start.sh, which sets the variables.
     # shellcheck shell=bash disable=SC2154
 
-    # Notifications of an election and connection attempts of some thousand clients cause less than that.
-    readonly MOVES=$((4 * 1024 * 1024))
-    readonly tell_seconds=${ENSEMBLED_TELL_SECONDS:-10}
+    # An election, or the connection attempts of a few thousand clients, move fewer bytes than this between two reports.
+    readonly PROGRESS_BYTES=$((4 * 1024 * 1024))
+    readonly report_seconds=${ENSEMBLED_TELL_SECONDS:-10}
     # ZooKeeper needs room for the next snapshot before it deletes the oldest one.
     readonly FILLING_PERCENT=80
 
-    server=
+    server_pid=
     stopping=
 
     # SIGKILL loses nothing, because ZooKeeper syncs a write to the disk before it acknowledges it. After SIGTERM, the JVM would
     # keep connections open for a while. The JVM is a child process, since process 1 cannot be killed from inside.
-    stop() {
+    stop_server() {
         local children
         stopping=yes
-        # From the shell, since the signal may arrive before the variable is set.
+        # The shell is asked for its jobs, because the signal may arrive before server_pid is set.
         children=$(jobs -p)
         if [ -z "$children" ]; then exit 143; fi
         # shellcheck disable=SC2086
         kill -KILL $children 2>/dev/null || true
     }
 
-    # Sets code. A trapped signal ends the first wait early, with a code of its own; the second wait returns the exit code of
-    # the server.
-    run() {
-        local ended=0 telling
+    # Sets the variable code to the server's exit code. A trapped signal interrupts the first wait, so a second wait gets the code.
+    run_server() {
+        local final_code=0 reporter_pid
         code=0
-        rm -f "$heap_full"
-        tell_fullness
-        # zkServer.sh makes a JVM that runs out of memory kill itself, which leaves nothing that tells why. Before that, the JVM runs
-        # the command in this variable.
-        JDK_JAVA_OPTIONS="-XX:OnOutOfMemoryError='touch $heap_full' ${JDK_JAVA_OPTIONS:-}" \
-            zkServer.sh start-foreground "$home/zoo.cfg" &
-        server=$!
-        tell_progress &
-        telling=$!
-        wait "$server" || code=$?
+        rm -f "$heap_full_marker"
+        report_volume_usage
+        # With zkServer.sh, a JVM that runs out of memory kills itself without a trace. This option makes it leave a marker first.
+        JDK_JAVA_OPTIONS="-XX:OnOutOfMemoryError='touch $heap_full_marker' ${JDK_JAVA_OPTIONS:-}" \
+            zkServer.sh start-foreground "$state_dir/zoo.cfg" &
+        server_pid=$!
+        report_progress &
+        reporter_pid=$!
+        wait "$server_pid" || code=$?
         if [ -n "$stopping" ]; then
-            wait "$server" || ended=$?
-            # 127: the first wait has returned it.
-            if [ "$ended" != 127 ]; then code=$ended; fi
+            wait "$server_pid" || final_code=$?
+            # 127 means that the first wait has already returned the exit code.
+            if [ "$final_code" != 127 ]; then code=$final_code; fi
         fi
-        kill "$telling" 2>/dev/null || true
+        kill "$reporter_pid" 2>/dev/null || true
     }
 
-    # The bytes that the server has read and written, and the bytes received over the network, because the kernel does not count
-    # every way in which a JVM reads from a socket.
-    moved() {
+    # Prints the bytes that the server has read and written, plus the bytes received over the network. The kernel's I/O counters
+    # miss some ways in which a JVM reads from a socket.
+    bytes_moved() {
         local sum=0 name value
         while read -r name value; do
             if [[ $name == [rw]char: ]]; then sum=$((sum + value)); fi
-        done < <(cat "/proc/$server/io" 2>/dev/null)
+        done < <(cat "/proc/$server_pid/io" 2>/dev/null)
         while IFS=$': \t' read -r name value _; do
             if [[ $name != lo && $value =~ ^[0-9]+$ ]]; then sum=$((sum + value)); fi
         done </proc/net/dev
         printf '%s\n' "$sum"
     }
 
-    # ensembled reads these lines from the log, once in a while.
-    tell_fullness() {
+    # ensembled parses these lines in the container's log.
+    report_volume_usage() {
         local percent path
         while read -r _ _ _ _ percent path; do
             if [[ $percent =~ ^[0-9]+%$ ]] && ((${percent%\%} >= FILLING_PERCENT)); then
-                say "the volume at $path is ${percent%\%} percent full"
+                log_message "the volume at $path is ${percent%\%} percent full"
             fi
-        done < <(df -P "$data" "$log" 2>/dev/null | sort -u -k 1,1)
+        done < <(df -P "$data_dir" "$log_dir" 2>/dev/null | sort -u -k 1,1)
     }
 
-    # A server that loads data or syncs does not report progress, and cannot be distinguished from a server without a leader.
-    # ensembled reads these lines from the log of a member that is late.
-    tell_progress() {
+    # From outside, a server that loads data or syncs looks like a server without a leader. ensembled parses these lines in the
+    # log of a late member.
+    report_progress() {
         local first before now next=$((SECONDS + 60))
-        first=$(moved)
+        first=$(bytes_moved)
         now=$first
-        while sleep "$tell_seconds"; do
+        while sleep "$report_seconds"; do
             if ((SECONDS >= next)); then
                 next=$((SECONDS + 60))
-                tell_fullness
+                report_volume_usage
             fi
             before=$now
-            now=$(moved)
-            if ((now - before >= MOVES)) && ! bash "$given/ready.sh" >/dev/null 2>&1; then
-                say "not serving yet, and moves data: $((now - first)) bytes since it was started"
+            now=$(bytes_moved)
+            if ((now - before >= PROGRESS_BYTES)) && ! bash "$configmap_dir/ready.sh" >/dev/null 2>&1; then
+                log_message "not serving yet, and moves data: $((now - first)) bytes since it was started"
             fi
         done
     }
 
     # A full disk, or an I/O error, does not mean that the data is corrupt.
-    cannot_read_its_data() {
-        grep -q 'Unable to load database on disk' "$troubles" &&
-            ! grep -qE 'No space left|Permission denied|Read-only file system|Input/output error|OutOfMemoryError' "$troubles"
+    failed_to_load_data() {
+        grep -q 'Unable to load database on disk' "$error_log" &&
+            ! grep -qE 'No space left|Permission denied|Read-only file system|Input/output error|OutOfMemoryError' "$error_log"
     }
 
-    # The errors without their stack traces.
-    words() { grep -vE $'^\t+(at|\.\.\.|Suppressed:) ' "$troubles"; }
+    errors_without_stack_traces() { grep -vE $'^\t+(at|\.\.\.|Suppressed:) ' "$error_log"; }
 
-    # For a server that exited without a signal.
-    explain() {
-        if [ -e "$heap_full" ]; then
-            { if [ -s "$troubles" ]; then words; fi; echo "java.lang.OutOfMemoryError: the heap is full"; } | leave_word
+    # Writes the termination message of a server that exited by itself.
+    explain_exit() {
+        if [ -e "$heap_full_marker" ]; then
+            {
+                if [ -s "$error_log" ]; then errors_without_stack_traces; fi
+                echo "java.lang.OutOfMemoryError: the heap is full"
+            } | write_termination_message
             return
         fi
-        if [ ! -s "$troubles" ]; then return; fi
-        if [ "$code" != 0 ] && cannot_read_its_data; then
+        if [ ! -s "$error_log" ]; then return; fi
+        if [ "$code" != 0 ] && failed_to_load_data; then
             code=$CORRUPT
-            { contents && words; } | write "$unreadable" || say "cannot write to $unreadable"
+            { data_fingerprint && errors_without_stack_traces; } | write_atomically "$unreadable_marker" || log_message "cannot write to $unreadable_marker"
         fi
-        words | leave_word
+        errors_without_stack_traces | write_termination_message
     }
   start.sh: |
     #!/bin/bash
@@ -1244,205 +1245,206 @@ data:
     # A server with its own data and a membership that lists it starts without a start permit. Any other server must not vote,
     # and waits for a start permit for this pod:
     #   bootstrap  start with an empty database, together with the other bootstrap members
-    #   join       put the data on the disk aside, and sync with the leader
-    #   restore    take the data on the disk, which was restored from the ensemble that is named after this word
-    # The start permit is an annotation of the pod. Its first line is one of these words, then follows the membership, and a comment
-    # with the UID of the pod: backup tools re-create pods with their annotations, and a permit must not hold for the copy.
+    #   join       move the data on the disk aside, and sync with the leader
+    #   restore    use the data on the disk, which was restored from the ensemble whose name follows this word
+    # The start permit is an annotation of the pod. It consists of one of these words, the membership, and a comment with the UID
+    # of the pod. Backup tools re-create pods with their annotations, and a permit must not be valid for such a copy.
     set -euo pipefail
 
-    readonly given=${ENSEMBLED_CONFIG:-/ensembled}
-    readonly data=${ENSEMBLED_DATA:-/data}
-    readonly log=${ENSEMBLED_DATALOG:-/datalog}
-    readonly former_log=${ENSEMBLED_FORMER_DATALOG:-/ensembled-former-datalog}
-    readonly conf=${ENSEMBLED_CONF:-/conf}
-    readonly permit=${ENSEMBLED_START_PERMIT:-/ensembled-start-permit}/start-permit
-    readonly super=${ENSEMBLED_SUPER:-/ensembled-super}/digest
-    readonly users=${ENSEMBLED_USERS:-/ensembled-users}
-    readonly troubles=${ENSEMBLED_LOGS:-/logs}/troubles.log
-    readonly heap_full=${troubles%/*}/heap-full
-    readonly last_words=${ENSEMBLED_LAST_WORDS:-/dev/termination-log}
+    readonly configmap_dir=${ENSEMBLED_CONFIG:-/ensembled}
+    readonly data_dir=${ENSEMBLED_DATA:-/data}
+    readonly log_dir=${ENSEMBLED_DATALOG:-/datalog}
+    readonly previous_log_dir=${ENSEMBLED_FORMER_DATALOG:-/ensembled-former-datalog}
+    readonly conf_dir=${ENSEMBLED_CONF:-/conf}
+    readonly permit_file=${ENSEMBLED_START_PERMIT:-/ensembled-start-permit}/start-permit
+    readonly super_digest_file=${ENSEMBLED_SUPER:-/ensembled-super}/digest
+    readonly users_dir=${ENSEMBLED_USERS:-/ensembled-users}
+    readonly error_log=${ENSEMBLED_LOGS:-/logs}/troubles.log
+    readonly heap_full_marker=${error_log%/*}/heap-full
+    readonly termination_log=${ENSEMBLED_LAST_WORDS:-/dev/termination-log}
     readonly wait_seconds=${ENSEMBLED_WAIT_SECONDS:-10}
     readonly first_id=${ENSEMBLED_FIRST_ID:-1}
     readonly ensemble=${ENSEMBLED_ENSEMBLE:?the ensemble that this server belongs to}
-    readonly pod=${ENSEMBLED_POD_UID:?the UID of this pod}
-    readonly home=$data/ensembled
-    readonly unreadable=$home/unreadable
-    # Kept for as long as the pod exists, so not on the volume. Backup tools may restore this directory into another pod, too.
-    readonly used=$conf/ensembled-start-permit-used-$pod
+    readonly pod_uid=${ENSEMBLED_POD_UID:?the UID of this pod}
+    readonly state_dir=$data_dir/ensembled
+    readonly unreadable_marker=$state_dir/unreadable
+    # This marker must last only as long as the pod, so it is not on the volume. Its name has the pod's UID, because backup tools
+    # may restore this directory into another pod.
+    readonly permit_used_marker=$conf_dir/ensembled-start-permit-used-$pod_uid
 
     # Exit codes, which ensembled reads.
     readonly BLANK=81 FOREIGN=82 CORRUPT=83
 
     id=
 
-    say() { printf 'ensembled: %s\n' "$*" >&2; }
+    log_message() { printf 'ensembled: %s\n' "$*" >&2; }
 
-    # Writes the end of the standard input to where `kubectl describe` shows it for a container that ended.
-    leave_word() { tail -c 1000 >"$last_words" || say "cannot write to $last_words"; }
+    # Writes the end of the standard input to the termination message, which `kubectl describe` shows.
+    write_termination_message() { tail -c 1000 >"$termination_log" || log_message "cannot write to $termination_log"; }
 
     fail() {
         local code=$1
         shift
-        say "$*"
-        leave_word <<<"$*"
+        log_message "$*"
+        write_termination_message <<<"$*"
         exit "$code"
     }
 
     # shellcheck source-path=SCRIPTDIR source=start-disk.sh
-    source "$given/start-disk.sh"
+    source "$configmap_dir/start-disk.sh"
     # shellcheck source-path=SCRIPTDIR source=start-server.sh
-    source "$given/start-server.sh"
-    trap stop TERM INT
+    source "$configmap_dir/start-server.sh"
+    trap stop_server TERM INT
 
-    who_am_i() {
+    read_server_id() {
         local ordinal=${HOSTNAME##*-}
         [[ $ordinal =~ ^[0-9]+$ ]] || fail 1 "the host name $HOSTNAME does not end in an ordinal"
         id=$((10#$ordinal + first_id))
     }
 
-    has_permit() { grep -qsxF "# pod $pod" "$permit"; }
+    has_permit() { grep -qsxF "# pod $pod_uid" "$permit_file"; }
 
     permitted_to() {
-        local how=
-        if has_permit; then read -r how <"$permit" || true; fi
-        [ "$how" = "$1" ]
+        local action=
+        if has_permit; then read -r action <"$permit_file" || true; fi
+        [ "$action" = "$1" ]
     }
 
-    newly_permitted_to() { [ ! -e "$used" ] && permitted_to "$1"; }
+    newly_permitted_to() { [ ! -e "$permit_used_marker" ] && permitted_to "$1"; }
 
-    # May be interrupted and repeated at any point: the mark that the start permit was used is written last.
-    join() {
-        say "server $id has a permit to join"
-        put_aside
-        take_membership_from_permit
-        own_volume
-        echo join >"$used"
+    # Safe to interrupt and repeat, because the permit is marked as used last.
+    prepare_join() {
+        log_message "server $id has a permit to join"
+        move_data_aside
+        write_membership_from_permit
+        mark_volume_as_own
+        echo join >"$permit_used_marker"
     }
 
-    bootstrap() {
-        say "server $id has a permit to bootstrap the ensemble"
-        put_aside
-        take_membership_from_permit
-        own_volume
-        # In the directory of the log: if log and snapshots are separate, ZooKeeper looks for the file there.
-        : | write "$log/initialize"
-        echo bootstrap >"$used"
+    prepare_bootstrap() {
+        log_message "server $id has a permit to bootstrap the ensemble"
+        move_data_aside
+        write_membership_from_permit
+        mark_volume_as_own
+        # ZooKeeper looks for this file in the log directory.
+        : | write_atomically "$log_dir/initialize"
+        echo bootstrap >"$permit_used_marker"
     }
 
-    # No committed membership lists a learner before it joins, so ZooKeeper's newest file does not list it; after a crash during
-    # its first sync it has no data yet. It observes until it has joined, so it has no vote.
-    goes_on_joining() {
-        [ -e "$used" ] && permitted_to join && { ! lists_me || { ! has_data && [ "$(cat "$used")" = join ]; }; }
+    # A joining server is in no committed membership yet, and has no data if it crashed during its first sync. It may start
+    # again, because it is an observer without a vote until it has joined.
+    is_still_joining() {
+        [ -e "$permit_used_marker" ] && permitted_to join && { ! is_in_membership || { ! has_data && [ "$(cat "$permit_used_marker")" = join ]; }; }
     }
 
     await_permit() {
-        local ends=$((SECONDS + wait_seconds))
-        say "$1; waiting for a start permit"
-        until newly_permitted_to join || newly_permitted_to bootstrap || newly_permitted_to_restore || [ -e "$used" ] || ((SECONDS >= ends)); do
+        local deadline=$((SECONDS + wait_seconds))
+        log_message "$1; waiting for a start permit"
+        until newly_permitted_to join || newly_permitted_to bootstrap || newly_permitted_to_restore || [ -e "$permit_used_marker" ] || ((SECONDS >= deadline)); do
             sleep 0.2
         done
     }
 
-    # Its data cannot be used, so it starts only with a start permit.
+    # A server whose data is unusable starts only with a permit to join.
     await_permit_to_join() {
-        local code=$1 reason=$2 otherwise=$3
+        local code=$1 reason=$2 failure_suffix=$3
         await_permit "$reason"
-        newly_permitted_to join || fail "$code" "$reason$otherwise"
-        join
+        newly_permitted_to join || fail "$code" "$reason$failure_suffix"
+        prepare_join
     }
 
-    # Only for a volume of the ensemble that the permit names.
+    # The permit is valid only for a volume of the ensemble that it names.
     newly_permitted_to_restore() {
-        local how='' former=''
-        if [ -e "$used" ] || ! has_permit || [ ! -s "$home/ensemble" ]; then return 1; fi
-        read -r how former <"$permit" || true
-        [ "$how" = restore ] && [ "$former" = "$(tr -d '[:space:]' <"$home/ensemble")" ] &&
-            [ "$(tr -d '[:space:]' <"$data/myid")" = "$id" ] && has_data
+        local action='' origin=''
+        if [ -e "$permit_used_marker" ] || ! has_permit || [ ! -s "$state_dir/ensemble" ]; then return 1; fi
+        read -r action origin <"$permit_file" || true
+        [ "$action" = restore ] && [ "$origin" = "$(tr -d '[:space:]' <"$state_dir/ensemble")" ] &&
+            [ "$(tr -d '[:space:]' <"$data_dir/myid")" = "$id" ] && has_data
     }
 
-    # May be interrupted and repeated at any point.
-    restore() {
-        say "server $id has a permit to take the data that was restored from $(cat "$home/ensemble")"
-        take_membership_from_permit
-        own_volume
-        echo restore >"$used"
+    # Safe to interrupt and repeat.
+    prepare_restore() {
+        log_message "server $id has a permit to take the data that was restored from $(cat "$state_dir/ensemble")"
+        write_membership_from_permit
+        mark_volume_as_own
+        echo restore >"$permit_used_marker"
     }
 
-    # Returns when the server may start; ends the container otherwise.
-    pass() {
+    # Returns if the server may start, and exits otherwise.
+    check_start() {
         local reason
         if newly_permitted_to join; then
-            join
-        elif reason=$(belongs_to_another); then
+            prepare_join
+        elif reason=$(describe_foreign_volume); then
             await_permit "$reason"
             if newly_permitted_to_restore; then
-                restore
+                prepare_restore
             elif newly_permitted_to join; then
-                join
+                prepare_join
             else
                 fail $FOREIGN "$reason: not starting on it"
             fi
         elif is_adopted; then
-            say "server $id takes over the data of its former owner"
-            take_membership_of_former_owner
-        elif goes_on_joining; then
-            take_membership_from_permit
-        elif has_data && lists_me && reason=$(log_of_zeros); then
+            log_message "server $id takes over the data of its former owner"
+            write_adopted_membership
+        elif is_still_joining; then
+            write_membership_from_permit
+        elif has_data && is_in_membership && reason=$(find_log_of_zeros); then
             await_permit_to_join $CORRUPT "the newest transaction log, $reason, contains only zeros" ""
         elif is_known_unreadable; then
             await_permit_to_join $CORRUPT "server $id could not read its data when it started last" \
-                ": $(tail -n +2 "$unreadable")"
-        elif has_data && ! lists_me; then
+                ": $(tail -n +2 "$unreadable_marker")"
+        elif has_data && ! is_in_membership; then
             await_permit_to_join $BLANK "the membership that server $id saw last does not list it: it was removed" \
                 ", and has no permit to join"
         elif ! has_data && ! is_bootstrapping; then
-            reason="server $id finds no data at $data and $log"
+            reason="server $id finds no data at $data_dir and $log_dir"
             await_permit "$reason"
             if newly_permitted_to join; then
-                join
+                prepare_join
             elif newly_permitted_to bootstrap; then
-                bootstrap
+                prepare_bootstrap
             else
                 fail $BLANK "$reason, and has no permit to start without"
             fi
         fi
     }
 
-    configure() {
+    write_configuration() {
         local membership
         membership=$(newest_membership)
-        own_volume
-        # From now on the other members may depend on the data of this server: after a restart of the container, a start permit
-        # that arrived later must not put it aside.
-        [ -e "$used" ] || echo own >"$used"
-        # Each start writes it, so it need not survive a crash; the former one leaves its place on a full volume.
-        rm -f "$home/zoo.cfg"
+        mark_volume_as_own
+        # From now on, the other members may depend on this server's data. A permit that arrives later must not move the data
+        # aside when the container restarts.
+        [ -e "$permit_used_marker" ] || echo own >"$permit_used_marker"
+        # Each start writes zoo.cfg, so it need not survive a crash. Deleting the previous file first makes room on a full volume.
+        rm -f "$state_dir/zoo.cfg"
         {
-            cat "$given/zoo.cfg"
+            cat "$configmap_dir/zoo.cfg"
             printf 'dynamicConfigFile=%s\n' "$membership"
-            if [ -s "$super" ]; then
-                printf 'DigestAuthenticationProvider.superDigest=super:%s\n' "$(cat "$super")"
+            if [ -s "$super_digest_file" ]; then
+                printf 'DigestAuthenticationProvider.superDigest=super:%s\n' "$(cat "$super_digest_file")"
             fi
-        } >"$home/zoo.cfg"
-        cp "$given/logback.xml" "$conf/logback.xml"
-        rm -f "$troubles"
-        say "server $id of $ensemble, membership from $membership"
+        } >"$state_dir/zoo.cfg"
+        cp "$configmap_dir/logback.xml" "$conf_dir/logback.xml"
+        rm -f "$error_log"
+        log_message "server $id of $ensemble, membership from $membership"
     }
 
-    # ZooKeeper reads the users of clients from a JAAS file, in which passwords are quoted. Java replaces ${NAME} there by a system
-    # property, and has no escape for it, so the dollar is such a property.
+    # ZooKeeper reads users from a JAAS file with quoted passwords. Java replaces ${NAME} there with a system property and has
+    # no escape for that, so the dollar sign itself is written as a property.
     configure_users() {
         # shellcheck disable=SC2016
         local file password property='${' dollar='${ensembled.dollar}{'
-        if ! compgen -G "$users/*" >/dev/null; then return; fi
+        if ! compgen -G "$users_dir/*" >/dev/null; then return; fi
         {
             printf 'Server {\n  org.apache.zookeeper.server.auth.DigestLoginModule required'
-            for file in "$users"/*; do
+            for file in "$users_dir"/*; do
                 password=$(cat "$file")
                 password=${password%$'\r'}
                 # A line break would end the quoted text, and the server would not start.
                 if [[ $password == *[[:cntrl:]]* ]]; then
-                    say "the password of the user ${file##*/} has control characters: this user cannot log in"
+                    log_message "the password of the user ${file##*/} has control characters: this user cannot log in"
                     continue
                 fi
                 password=${password//\\/\\\\}
@@ -1450,19 +1452,19 @@ data:
                 printf '\n  user_%s="%s"' "${file##*/}" "${password//"$property"/"$dollar"}"
             done
             printf ';\n};\n'
-        } | (umask 077 && cat >"$conf/users.jaas")
-        export JVMFLAGS="-Djava.security.auth.login.config=$conf/users.jaas -Densembled.dollar=$ ${JVMFLAGS:-}"
+        } | (umask 077 && cat >"$conf_dir/users.jaas")
+        export JVMFLAGS="-Djava.security.auth.login.config=$conf_dir/users.jaas -Densembled.dollar=$ ${JVMFLAGS:-}"
     }
 
-    who_am_i
+    read_server_id
     move_log_to_its_volume
     move_log_of_zeros_aside_if_alone
-    pass
-    configure
+    check_start
+    write_configuration
     configure_users
-    run
-    if [ -z "$stopping" ]; then explain; fi
-    say "the server ended with code $code"
+    run_server
+    if [ -z "$stopping" ]; then explain_exit; fi
+    log_message "the server ended with code $code"
     exit "$code"
   zoo.cfg: |
     4lw.commands.whitelist=conf,mntr,ruok,srvr
@@ -1492,7 +1494,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 203ac29065
+    ensembled.dev/applied: 2c9c586f55
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -1500,7 +1502,7 @@ metadata:
     app.kubernetes.io/instance: production
     app.kubernetes.io/managed-by: ensembled
     app.kubernetes.io/name: zookeeper
-  name: production-config-c1577ae773
+  name: production-config-cdd40cedc9
   namespace: zookeeper
 ---
 apiVersion: v1
@@ -1595,7 +1597,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: ee721f27a9
+    ensembled.dev/applied: 6f7590b8c4
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -1622,7 +1624,7 @@ spec:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "conf,logs,tmp"
-        ensembled.dev/aspect-config: c1577ae773
+        ensembled.dev/aspect-config: cdd40cedc9
         ensembled.dev/aspect-credentials: b0efbbc430
         ensembled.dev/aspect-image: "4e34561843"
         ensembled.dev/aspect-jvm: a6eca8cdf4
@@ -1748,7 +1750,7 @@ spec:
       - emptyDir: {}
         name: tmp
       - configMap:
-          name: production-config-c1577ae773
+          name: production-config-cdd40cedc9
         name: ensembled-config
       - downwardAPI:
           items:

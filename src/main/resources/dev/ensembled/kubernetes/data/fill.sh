@@ -8,18 +8,18 @@
 set -euo pipefail
 
 readonly id=$1 epoch=$2 zxid=$3 bytes=$4
-readonly given=${ENSEMBLED_CONFIG:-/ensembled}
-readonly data=${ENSEMBLED_DATA:-/data}
-readonly log=${ENSEMBLED_DATALOG:-/datalog}
-readonly former_log=${ENSEMBLED_FORMER_DATALOG:-/ensembled-former-datalog}
-readonly permit=${ENSEMBLED_START_PERMIT:-/ensembled-start-permit}/start-permit
+readonly configmap_dir=${ENSEMBLED_CONFIG:-/ensembled}
+readonly data_dir=${ENSEMBLED_DATA:-/data}
+readonly log_dir=${ENSEMBLED_DATALOG:-/datalog}
+readonly previous_log_dir=${ENSEMBLED_FORMER_DATALOG:-/ensembled-former-datalog}
+readonly permit_file=${ENSEMBLED_START_PERMIT:-/ensembled-start-permit}/start-permit
 readonly ensemble=${ENSEMBLED_ENSEMBLE:?the ensemble that this server belongs to}
-readonly home=$data/ensembled
-readonly unreadable=$home/unreadable
-readonly next=$data/version-2.new
+readonly state_dir=$data_dir/ensembled
+readonly unreadable_marker=$state_dir/unreadable
+readonly next=$data_dir/version-2.new
 
 # The standard error has only what a person should know.
-say() { :; }
+log_message() { :; }
 
 receive() {
     local received
@@ -40,16 +40,16 @@ receive() {
 
 rm -rf "$next"
 # Put there by an earlier attempt, and never used, since no election was after it: what is aside is more valuable.
-if [ -s "$data/version-2/filled" ] && [ "$(cat "$data/version-2/filled")" = "$(cat "$data/version-2/acceptedEpoch")" ]; then
-    mv "$data/version-2" "$next"
+if [ -s "$data_dir/version-2/filled" ] && [ "$(cat "$data_dir/version-2/filled")" = "$(cat "$data_dir/version-2/acceptedEpoch")" ]; then
+    mv "$data_dir/version-2" "$next"
     rm -rf "$next"
 fi
 receive
 move_log_to_its_volume
-put_aside
-take_membership_from_permit
-own_volume
+move_data_aside
+write_membership_from_permit
+mark_volume_as_own
 # In one directory, snapshots and log are one database.
-if [ "$log" != "$data" ]; then mkdir "$log/version-2"; fi
-mv "$next" "$data/version-2"
-sync "$data" "$log"
+if [ "$log_dir" != "$data_dir" ]; then mkdir "$log_dir/version-2"; fi
+mv "$next" "$data_dir/version-2"
+sync "$data_dir" "$log_dir"

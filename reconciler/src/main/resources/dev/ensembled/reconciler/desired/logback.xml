@@ -4,7 +4,7 @@
       <pattern>%d{ISO8601} [myid:%X{myid}] - %-5p [%t:%C{1}@%L] - %m%n</pattern>
     </encoder>
   </appender>
-  <!-- Read when the server has ended, to tell why. -->
+  <!-- start.sh reads this file to report why the server exited. -->
   <appender name="TROUBLES" class="ch.qos.logback.core.rolling.RollingFileAppender">
     <file>${zookeeper.log.dir:-/logs}/troubles.log</file>
     <filter class="ch.qos.logback.classic.filter.ThresholdFilter">

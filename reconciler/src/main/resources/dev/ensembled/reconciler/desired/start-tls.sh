@@ -1,20 +1,20 @@
 #!/bin/bash
-# Gives the server of this pod its certificates, and each renewed one while it runs; then runs start.sh in its place.
+# Provides the certificates of this pod's server, keeps them up to date, and runs start.sh.
 #
-# ZooKeeper reads a certificate again when that very file is replaced. Kubernetes replaces the directory above the files of a
-# Secret instead, which ZooKeeper does not notice, so it gets copies, on a volume in memory.
+# ZooKeeper reloads a certificate only when the file itself is replaced. Kubernetes replaces the parent directory of a Secret's
+# files instead, so ZooKeeper gets copies on an in-memory volume.
 set -euo pipefail
 
-readonly given=${ENSEMBLED_CONFIG:-/ensembled}
-readonly secrets=${ENSEMBLED_CERTIFICATES:-/ensembled-tls}
-readonly stores=${ENSEMBLED_STORES:-/ensembled-stores}
+readonly configmap_dir=${ENSEMBLED_CONFIG:-/ensembled}
+readonly secrets_dir=${ENSEMBLED_CERTIFICATES:-/ensembled-tls}
+readonly stores_dir=${ENSEMBLED_STORES:-/ensembled-stores}
 readonly copy_seconds=${ENSEMBLED_COPY_SECONDS:-5}
 
-# Renamed when it is complete, since ZooKeeper reads it at once.
-copy_changed() {
+# A copy gets its name only when it is complete, because ZooKeeper reads it at once.
+copy_changed_stores() {
     local secret copy
-    for secret in "$secrets"/*/*store.*; do
-        copy=$stores${secret#"$secrets"}
+    for secret in "$secrets_dir"/*/*store.*; do
+        copy=$stores_dir${secret#"$secrets_dir"}
         if [ ! -e "$copy" ] || [ "$(cksum <"$secret")" != "$(cksum <"$copy")" ]; then
             mkdir -p "${copy%/*}"
             (umask 077 && cat "$secret" >"$copy.new")
@@ -23,6 +23,6 @@ copy_changed() {
     done
 }
 
-copy_changed
-while sleep "$copy_seconds"; do copy_changed || true; done &
-exec /bin/bash "$given/start.sh"
+copy_changed_stores
+while sleep "$copy_seconds"; do copy_changed_stores || true; done &
+exec /bin/bash "$configmap_dir/start.sh"
