@@ -97,6 +97,14 @@ data:
     # ZooKeeper deletes this file after it has started with an empty database.
     is_bootstrapping() { [ -e "$log_dir/initialize" ] && is_in_membership; }
 
+    # Prints "PERCENT PATH" for each volume that is at least this many percent full.
+    volumes_filled_to() {
+        local percent path
+        while read -r _ _ _ _ percent path; do
+            if [[ $percent =~ ^[0-9]+%$ ]] && ((${percent%\%} >= $1)); then echo "${percent%\%} $path"; fi
+        done < <(df -P "$data_dir" "$log_dir" 2>/dev/null | sort -u -k 1,4)
+    }
+
     # Moves the transaction log after a log volume was added or removed. Safe to interrupt and repeat.
     move_log_to_its_volume() {
         rm -rf "$previous_log_dir/version-2.new"
@@ -227,6 +235,112 @@ data:
         if [ "$(cat "$state_dir/ensemble" 2>/dev/null)" != "$ensemble" ]; then write_atomically "$state_dir/ensemble" <<<"$ensemble"; fi
         if [ "$(cat "$data_dir/myid" 2>/dev/null)" != "$id" ]; then write_atomically "$data_dir/myid" <<<"$id"; fi
     }
+  start-purge.sh: |
+    # Keeps snapshots and transaction logs within their volumes. Sourced by start.sh, which sets the variables.
+    # The size comes from the file system and not from the spec, so that growing a volume does not change the pod template.
+    # shellcheck shell=bash disable=SC2154
+
+    # ZooKeeper's defaults for snapSizeLimitInKb and preAllocSize.
+    readonly DEFAULT_LIMIT_KB=$((4 * 1024 * 1024)) DEFAULT_PREALLOCATION_KB=$((64 * 1024))
+    readonly MIN_LIMIT_KB=1024
+    # The share of their volume that the transaction logs may keep after a purge.
+    readonly RETAINED_LOGS_PERCENT=40
+    readonly PURGE_PERCENT=50
+
+    # Prints a numeric setting; nothing if it is not set. As in ZooKeeper, zoo.cfg takes precedence over the last JVM option.
+    setting() {
+        {
+            tr ' ' '\n' <<<"${SERVER_JVMFLAGS:-}" | sed -n "s/^-Dzookeeper\.$1=//p"
+            sed -n "s/^$1=//p" "$configmap_dir/zoo.cfg"
+        } | tail -n 1 | sed -E 's/^ *\+?0*([0-9])/\1/'
+    }
+
+    is_positive() { [[ $1 =~ ^[1-9][0-9]{0,17}$ ]]; }
+
+    is_purge_enabled() { is_positive "$(setting autopurge.purgeInterval)"; }
+
+    # ZooKeeper keeps at least three snapshots.
+    retained_snapshots() {
+        local count
+        count=$(setting autopurge.snapRetainCount)
+        if is_positive "$count" && ((count > 3)); then echo "$count"; else echo 3; fi
+    }
+
+    # Prints the lines for zoo.cfg that make ZooKeeper take a snapshot before the logs outgrow their volume. The user's settings
+    # are kept. Without purging, more snapshots would only take more space.
+    snapshot_settings() {
+        local limit preallocation blocks block_bytes
+        if ! is_purge_enabled; then return; fi
+        limit=$(setting snapSizeLimitInKb)
+        preallocation=$(setting preAllocSize)
+        if [ -z "$limit" ] && read -r blocks block_bytes < <(stat -f -c '%b %S' "$log_dir") && is_positive "$blocks"; then
+            # A purge keeps the log before each retained snapshot, and the current log.
+            limit=$((blocks * block_bytes / 1024))
+            limit=$((limit * RETAINED_LOGS_PERCENT / 100 / ($(retained_snapshots) + 1)))
+            if ((limit < MIN_LIMIT_KB)); then limit=$MIN_LIMIT_KB; fi
+            # ZooKeeper counts preallocated space as written, and may take a snapshot at half the limit. With a limit that is too
+            # close to the preallocation, it would take a snapshot after every write.
+            if is_positive "$preallocation" && ((limit < 3 * preallocation)); then limit=$((3 * preallocation)); fi
+            if ((limit < DEFAULT_LIMIT_KB)); then echo "snapSizeLimitInKb=$limit"; fi
+        fi
+        if [ -z "$preallocation" ] && is_positive "$limit" && ((limit >= MIN_LIMIT_KB && limit / 8 < DEFAULT_PREALLOCATION_KB)); then
+            echo "preAllocSize=$((limit / 8))"
+        fi
+    }
+
+    # Prints "ZXID FILE" for each snapshot or log among the arguments, the newest first. The zxid is decimal.
+    by_zxid() {
+        local file
+        for file in "$@"; do
+            if [[ $file =~ /(snapshot|log)\.([0-9a-f]{1,15})(\.gz|\.snappy)?$ ]]; then
+                printf '%d %s\n' "$((16#${BASH_REMATCH[2]}))" "$file"
+            fi
+        done | sort -rn
+    }
+
+    # A complete snapshot ends with the string "/" and its length. ZooKeeper does not check the end of a compressed one either.
+    is_complete_snapshot() {
+        case $1 in
+        *.gz | *.snappy) [ -s "$1" ] ;;
+        *) [ "$(tail -c 5 "$1" | od -An -tx1)" = ' 00 00 00 01 2f' ] ;;
+        esac
+    }
+
+    # Deletes what ZooKeeper's own purge would: the files that none of the newest complete snapshots needs. That purge runs
+    # at most hourly, and a second JVM for zkCleanup.sh could exceed the container's memory limit.
+    purge() {
+        local count=$1 kept=() obsolete=() oldest zxid file has_first_log=
+        while read -r zxid file; do
+            if ((${#kept[@]} == count)); then
+                obsolete+=("$file")
+            elif is_complete_snapshot "$file"; then
+                kept+=("$file")
+                oldest=$zxid
+            fi
+        done < <(by_zxid "$data_dir"/version-2/snapshot.*)
+        if ((${#obsolete[@]} == 0)); then return; fi
+        # A log is named after its first transaction, so the last log that begins at or before a snapshot is still needed.
+        while read -r zxid file; do
+            if [ -n "$has_first_log" ]; then
+                obsolete+=("$file")
+            elif ((zxid <= oldest)); then
+                has_first_log=yes
+            fi
+        done < <(by_zxid "$log_dir"/version-2/log.*)
+        # ZooKeeper does not fsync these snapshots, and they may be only seconds old.
+        sync "${kept[@]}" "$data_dir/version-2" && rm -f "${obsolete[@]}" &&
+            log_message "purged ${#obsolete[@]} old snapshots and transaction logs to free space"
+    }
+
+    purge_when_filling() {
+        local count snapshots
+        if ! is_purge_enabled; then return; fi
+        count=$(retained_snapshots)
+        while sleep 1; do
+            snapshots=("$data_dir"/version-2/snapshot.*)
+            if ((${#snapshots[@]} > count)) && [ -n "$(volumes_filled_to $PURGE_PERCENT)" ]; then purge "$count" || true; fi
+        done
+    }
   start-server.sh: |
     # Runs, monitors and stops the server process, and explains why it exited. Sourced by start.sh, which sets the variables.
     # shellcheck shell=bash disable=SC2154
@@ -234,8 +348,8 @@ data:
     # An election, or the connection attempts of a few thousand clients, move fewer bytes than this between two reports.
     readonly PROGRESS_BYTES=$((4 * 1024 * 1024))
     readonly report_seconds=${ENSEMBLED_TELL_SECONDS:-10}
-    # ZooKeeper needs room for the next snapshot before it deletes the oldest one.
-    readonly FILLING_PERCENT=80
+    # ensembled warns at 80 percent, and needs the lower values to know when the warning is over.
+    readonly REPORT_PERCENT=75
 
     server_pid=
     stopping=
@@ -254,7 +368,7 @@ data:
 
     # Sets the variable code to the server's exit code. A trapped signal interrupts the first wait, so a second wait gets the code.
     run_server() {
-        local final_code=0 reporter_pid
+        local final_code=0 reporter_pid purger_pid
         code=0
         rm -f "$heap_full_marker"
         report_volume_usage
@@ -264,13 +378,15 @@ data:
         server_pid=$!
         report_progress &
         reporter_pid=$!
+        purge_when_filling &
+        purger_pid=$!
         wait "$server_pid" || code=$?
         if [ -n "$stopping" ]; then
             wait "$server_pid" || final_code=$?
             # 127 means that the first wait has already returned the exit code.
             if [ "$final_code" != 127 ]; then code=$final_code; fi
         fi
-        kill "$reporter_pid" 2>/dev/null || true
+        kill "$reporter_pid" "$purger_pid" 2>/dev/null || true
     }
 
     # Prints the bytes that the server has read and written, plus the bytes received over the network. The kernel's I/O counters
@@ -289,24 +405,19 @@ data:
     # ensembled parses these lines in the container's log.
     report_volume_usage() {
         local percent path
-        while read -r _ _ _ _ percent path; do
-            if [[ $percent =~ ^[0-9]+%$ ]] && ((${percent%\%} >= FILLING_PERCENT)); then
-                log_message "the volume at $path is ${percent%\%} percent full"
-            fi
-        done < <(df -P "$data_dir" "$log_dir" 2>/dev/null | sort -u -k 1,1)
+        volumes_filled_to $REPORT_PERCENT | while read -r percent path; do
+            log_message "the volume at $path is $percent percent full"
+        done
     }
 
     # From outside, a server that loads data or syncs looks like a server without a leader. ensembled parses these lines in the
     # log of a late member.
     report_progress() {
-        local first before now next=$((SECONDS + 60))
+        local first before now round=0
         first=$(bytes_moved)
         now=$first
         while sleep "$report_seconds"; do
-            if ((SECONDS >= next)); then
-                next=$((SECONDS + 60))
-                report_volume_usage
-            fi
+            if ((++round % 2 == 0)); then report_volume_usage; fi
             before=$now
             now=$(bytes_moved)
             if ((now - before >= PROGRESS_BYTES)) && ! bash "$configmap_dir/ready.sh" >/dev/null 2>&1; then
@@ -335,7 +446,8 @@ data:
         if [ ! -s "$error_log" ]; then return; fi
         if [ "$code" != 0 ] && failed_to_load_data; then
             code=$CORRUPT
-            { data_fingerprint && errors_without_stack_traces; } | write_atomically "$unreadable_marker" || log_message "cannot write to $unreadable_marker"
+            { data_fingerprint && errors_without_stack_traces; } | write_atomically "$unreadable_marker" ||
+                log_message "cannot write to $unreadable_marker"
         fi
         errors_without_stack_traces | write_termination_message
     }
@@ -422,6 +534,8 @@ data:
 
     # shellcheck source-path=SCRIPTDIR source=start-disk.sh
     source "$configmap_dir/start-disk.sh"
+    # shellcheck source-path=SCRIPTDIR source=start-purge.sh
+    source "$configmap_dir/start-purge.sh"
     # shellcheck source-path=SCRIPTDIR source=start-server.sh
     source "$configmap_dir/start-server.sh"
     trap stop_server TERM INT
@@ -464,13 +578,15 @@ data:
     # A joining server is in no committed membership yet, and has no data if it crashed during its first sync. It may start
     # again, because it is an observer without a vote until it has joined.
     is_still_joining() {
-        [ -e "$permit_used_marker" ] && permitted_to join && { ! is_in_membership || { ! has_data && [ "$(cat "$permit_used_marker")" = join ]; }; }
+        [ -e "$permit_used_marker" ] && permitted_to join &&
+            { ! is_in_membership || { ! has_data && [ "$(cat "$permit_used_marker")" = join ]; }; }
     }
 
     await_permit() {
         local deadline=$((SECONDS + wait_seconds))
         log_message "$1; waiting for a start permit"
-        until newly_permitted_to join || newly_permitted_to bootstrap || newly_permitted_to_restore || [ -e "$permit_used_marker" ] || ((SECONDS >= deadline)); do
+        until newly_permitted_to join || newly_permitted_to bootstrap || newly_permitted_to_restore ||
+            [ -e "$permit_used_marker" ] || ((SECONDS >= deadline)); do
             sleep 0.2
         done
     }
@@ -551,6 +667,7 @@ data:
         rm -f "$state_dir/zoo.cfg"
         {
             cat "$configmap_dir/zoo.cfg"
+            snapshot_settings
             printf 'dynamicConfigFile=%s\n' "$membership"
             if [ -s "$super_digest_file" ]; then
                 printf 'DigestAuthenticationProvider.superDigest=super:%s\n' "$(cat "$super_digest_file")"
@@ -630,7 +747,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 2df03567af
+    ensembled.dev/applied: bd1c84bf58
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -638,7 +755,7 @@ metadata:
     app.kubernetes.io/managed-by: ensembled-adoption
     app.kubernetes.io/name: zookeeper
     ensembled.dev/ensemble: kafka
-  name: kafka-config-8644f16bdc
+  name: kafka-config-fead0bb3e8
   namespace: streaming
 ---
 apiVersion: v1
@@ -788,7 +905,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 5eb222fbd2
+    ensembled.dev/applied: 17f16751d8
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -815,7 +932,7 @@ spec:
         argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "conf,logs,tmp"
         ensembled.dev/aspect-client-tls: ed48946de7
-        ensembled.dev/aspect-config: 863bf5e8e7
+        ensembled.dev/aspect-config: f19dfc7b9c
         ensembled.dev/aspect-credentials: b0efbbc430
         ensembled.dev/aspect-image: 4e34561843
         ensembled.dev/aspect-jvm: 6edf997230
@@ -955,7 +1072,7 @@ spec:
       - emptyDir: {}
         name: tmp
       - configMap:
-          name: kafka-config-8644f16bdc
+          name: kafka-config-fead0bb3e8
         name: ensembled-config
       - downwardAPI:
           items:

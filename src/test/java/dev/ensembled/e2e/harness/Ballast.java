@@ -1,9 +1,12 @@
 package dev.ensembled.e2e.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.zookeeper.KeeperException.Code;
 
@@ -27,6 +30,24 @@ public final class Ballast {
     /** Creates one znode of this size. */
     public static void create(String address, String path, int bytes) {
         create(address, List.of(path), bytes);
+    }
+
+    /** Overwrites a znode until this many writes are acknowledged, and reconnects after each failure. */
+    public static void overwrite(String address, String path, int bytes, int writes) {
+        byte[] data = new byte[bytes];
+        AtomicInteger acknowledged = new AtomicInteger();
+        await(writes + " writes are acknowledged")
+                .atMost(Duration.ofMinutes(5))
+                .ignoreException(TimeoutException.class)
+                .until(() -> {
+                    try (QuickClient client = QuickClient.connect(address)) {
+                        client.create(path);
+                        while (acknowledged.get() < writes && client.set(path, data) == Code.OK) {
+                            acknowledged.incrementAndGet();
+                        }
+                    }
+                    return acknowledged.get() == writes;
+                });
     }
 
     private static void create(String address, List<String> paths, int bytes) {

@@ -83,6 +83,13 @@ final class QuickClient implements AutoCloseable {
         return code(answer);
     }
 
+    /** Replaces the data of a znode; any result but OK means that the outcome is unknown. */
+    Code set(String path, byte[] data) throws InterruptedException {
+        BlockingQueue<Integer> answer = new ArrayBlockingQueue<>(1);
+        handle.setData(path, data, -1, (code, asked, context, stat) -> answer.add(code), null);
+        return code(answer);
+    }
+
     /** Makes the server as recent as the leader. */
     Code sync() throws InterruptedException {
         BlockingQueue<Integer> answer = new ArrayBlockingQueue<>(1);

@@ -61,9 +61,22 @@ public final class TestCluster {
 
     /** The root directory of a node on the machine that runs the nodes of the script's cluster. */
     static Path nodeDirectory(String node) {
-        return Path.of(System.getenv().getOrDefault("ENSEMBLED_CLUSTER_DIR", "/var/tmp/ensembled-cluster"))
-                .resolve("nodes")
-                .resolve(node);
+        return stateDirectory().resolve("nodes").resolve(node);
+    }
+
+    /** A command that runs with the mounts of a node of the script's cluster. */
+    static Command onNode(String node, String... words) {
+        Path pid = stateDirectory().resolve("run").resolve(node.replace("node-", "containerd-") + ".pid");
+        return Command.of(
+                        "nsenter",
+                        "--mount",
+                        "--target",
+                        Command.of("cat", pid.toString()).run().strip())
+                .and(words);
+    }
+
+    private static Path stateDirectory() {
+        return Path.of(System.getenv().getOrDefault("ENSEMBLED_CLUSTER_DIR", "/var/tmp/ensembled-cluster"));
     }
 
     /** The address of this machine, for pods. */

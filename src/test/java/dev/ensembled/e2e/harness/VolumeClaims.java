@@ -170,12 +170,44 @@ public final class VolumeClaims {
         return Long.parseUnsignedLong(log.getFileName().toString().substring("log.".length()), 16);
     }
 
+    /**
+     * Moves the content of a volume that no pod uses to an ext4 file system of the requested size, since the cluster does not enforce
+     * sizes. Returns the action that unmounts it.
+     */
+    public Runnable enforceSize(String claim) {
+        PersistentVolume volume = volume(claim);
+        String path = volume.getSpec().getLocal().getPath();
+        String script =
+                """
+                truncate -s "$1" "$0.img" && mkfs.ext4 -q -b 4096 -m 0 -d "$0" "$0.img" && mount -o loop "$0.img" "$0"
+                code=$?; rm -f "$0.img"; exit $code
+                """;
+        TestCluster.onNode(
+                        node(volume),
+                        "sh",
+                        "-c",
+                        script,
+                        path,
+                        requests().get(claim).toString())
+                .run();
+        return () -> TestCluster.onNode(node(volume), "umount", "--lazy", path).run();
+    }
+
     /** The directory of the volume on this machine, which runs the nodes. */
     private Path directory(String claim) {
-        PersistentVolume volume = client.persistentVolumes()
+        PersistentVolume volume = volume(claim);
+        return TestCluster.nodeDirectory(node(volume))
+                .resolve(volume.getSpec().getLocal().getPath().substring(1));
+    }
+
+    private PersistentVolume volume(String claim) {
+        return client.persistentVolumes()
                 .withName(claims().get(claim).getSpec().getVolumeName())
                 .get();
-        String node = volume.getSpec()
+    }
+
+    private static String node(PersistentVolume volume) {
+        return volume.getSpec()
                 .getNodeAffinity()
                 .getRequired()
                 .getNodeSelectorTerms()
@@ -184,7 +216,5 @@ public final class VolumeClaims {
                 .get(0)
                 .getValues()
                 .get(0);
-        return TestCluster.nodeDirectory(node)
-                .resolve(volume.getSpec().getLocal().getPath().substring(1));
     }
 }

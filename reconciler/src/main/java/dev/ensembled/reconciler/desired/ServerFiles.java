@@ -25,7 +25,7 @@ record ServerFiles(SortedMap<String, String> texts) {
     private static final String ADOPTED_MEMBERSHIP = "adopted-membership";
 
     private static final List<String> RESOURCES =
-            List.of("start.sh", "start-disk.sh", "start-server.sh", "ready.sh", "logback.xml");
+            List.of("start.sh", "start-disk.sh", "start-purge.sh", "start-server.sh", "ready.sh", "logback.xml");
 
     static ServerFiles of(Desired desired, ServerTls tls, SaslUsers users) {
         ObjectNames names = ObjectNames.of(desired);

@@ -29,6 +29,14 @@ has_data() { compgen -G "$data_dir/version-2/snapshot.*" >/dev/null && [ -d "$lo
 # ZooKeeper deletes this file after it has started with an empty database.
 is_bootstrapping() { [ -e "$log_dir/initialize" ] && is_in_membership; }
 
+# Prints "PERCENT PATH" for each volume that is at least this many percent full.
+volumes_filled_to() {
+    local percent path
+    while read -r _ _ _ _ percent path; do
+        if [[ $percent =~ ^[0-9]+%$ ]] && ((${percent%\%} >= $1)); then echo "${percent%\%} $path"; fi
+    done < <(df -P "$data_dir" "$log_dir" 2>/dev/null | sort -u -k 1,4)
+}
+
 # Moves the transaction log after a log volume was added or removed. Safe to interrupt and repeat.
 move_log_to_its_volume() {
     rm -rf "$previous_log_dir/version-2.new"

@@ -4,8 +4,8 @@
 # An election, or the connection attempts of a few thousand clients, move fewer bytes than this between two reports.
 readonly PROGRESS_BYTES=$((4 * 1024 * 1024))
 readonly report_seconds=${ENSEMBLED_TELL_SECONDS:-10}
-# ZooKeeper needs room for the next snapshot before it deletes the oldest one.
-readonly FILLING_PERCENT=80
+# ensembled warns at 80 percent, and needs the lower values to know when the warning is over.
+readonly REPORT_PERCENT=75
 
 server_pid=
 stopping=
@@ -24,7 +24,7 @@ stop_server() {
 
 # Sets the variable code to the server's exit code. A trapped signal interrupts the first wait, so a second wait gets the code.
 run_server() {
-    local final_code=0 reporter_pid
+    local final_code=0 reporter_pid purger_pid
     code=0
     rm -f "$heap_full_marker"
     report_volume_usage
@@ -34,13 +34,15 @@ run_server() {
     server_pid=$!
     report_progress &
     reporter_pid=$!
+    purge_when_filling &
+    purger_pid=$!
     wait "$server_pid" || code=$?
     if [ -n "$stopping" ]; then
         wait "$server_pid" || final_code=$?
         # 127 means that the first wait has already returned the exit code.
         if [ "$final_code" != 127 ]; then code=$final_code; fi
     fi
-    kill "$reporter_pid" 2>/dev/null || true
+    kill "$reporter_pid" "$purger_pid" 2>/dev/null || true
 }
 
 # Prints the bytes that the server has read and written, plus the bytes received over the network. The kernel's I/O counters
@@ -59,24 +61,19 @@ bytes_moved() {
 # ensembled parses these lines in the container's log.
 report_volume_usage() {
     local percent path
-    while read -r _ _ _ _ percent path; do
-        if [[ $percent =~ ^[0-9]+%$ ]] && ((${percent%\%} >= FILLING_PERCENT)); then
-            log_message "the volume at $path is ${percent%\%} percent full"
-        fi
-    done < <(df -P "$data_dir" "$log_dir" 2>/dev/null | sort -u -k 1,1)
+    volumes_filled_to $REPORT_PERCENT | while read -r percent path; do
+        log_message "the volume at $path is $percent percent full"
+    done
 }
 
 # From outside, a server that loads data or syncs looks like a server without a leader. ensembled parses these lines in the
 # log of a late member.
 report_progress() {
-    local first before now next=$((SECONDS + 60))
+    local first before now round=0
     first=$(bytes_moved)
     now=$first
     while sleep "$report_seconds"; do
-        if ((SECONDS >= next)); then
-            next=$((SECONDS + 60))
-            report_volume_usage
-        fi
+        if ((++round % 2 == 0)); then report_volume_usage; fi
         before=$now
         now=$(bytes_moved)
         if ((now - before >= PROGRESS_BYTES)) && ! bash "$configmap_dir/ready.sh" >/dev/null 2>&1; then
@@ -105,7 +102,8 @@ explain_exit() {
     if [ ! -s "$error_log" ]; then return; fi
     if [ "$code" != 0 ] && failed_to_load_data; then
         code=$CORRUPT
-        { data_fingerprint && errors_without_stack_traces; } | write_atomically "$unreadable_marker" || log_message "cannot write to $unreadable_marker"
+        { data_fingerprint && errors_without_stack_traces; } | write_atomically "$unreadable_marker" ||
+            log_message "cannot write to $unreadable_marker"
     fi
     errors_without_stack_traces | write_termination_message
 }

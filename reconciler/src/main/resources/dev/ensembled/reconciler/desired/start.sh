@@ -51,6 +51,8 @@ fail() {
 
 # shellcheck source-path=SCRIPTDIR source=start-disk.sh
 source "$configmap_dir/start-disk.sh"
+# shellcheck source-path=SCRIPTDIR source=start-purge.sh
+source "$configmap_dir/start-purge.sh"
 # shellcheck source-path=SCRIPTDIR source=start-server.sh
 source "$configmap_dir/start-server.sh"
 trap stop_server TERM INT
@@ -93,13 +95,15 @@ prepare_bootstrap() {
 # A joining server is in no committed membership yet, and has no data if it crashed during its first sync. It may start
 # again, because it is an observer without a vote until it has joined.
 is_still_joining() {
-    [ -e "$permit_used_marker" ] && permitted_to join && { ! is_in_membership || { ! has_data && [ "$(cat "$permit_used_marker")" = join ]; }; }
+    [ -e "$permit_used_marker" ] && permitted_to join &&
+        { ! is_in_membership || { ! has_data && [ "$(cat "$permit_used_marker")" = join ]; }; }
 }
 
 await_permit() {
     local deadline=$((SECONDS + wait_seconds))
     log_message "$1; waiting for a start permit"
-    until newly_permitted_to join || newly_permitted_to bootstrap || newly_permitted_to_restore || [ -e "$permit_used_marker" ] || ((SECONDS >= deadline)); do
+    until newly_permitted_to join || newly_permitted_to bootstrap || newly_permitted_to_restore ||
+        [ -e "$permit_used_marker" ] || ((SECONDS >= deadline)); do
         sleep 0.2
     done
 }
@@ -180,6 +184,7 @@ write_configuration() {
     rm -f "$state_dir/zoo.cfg"
     {
         cat "$configmap_dir/zoo.cfg"
+        snapshot_settings
         printf 'dynamicConfigFile=%s\n' "$membership"
         if [ -s "$super_digest_file" ]; then
             printf 'DigestAuthenticationProvider.superDigest=super:%s\n' "$(cat "$super_digest_file")"

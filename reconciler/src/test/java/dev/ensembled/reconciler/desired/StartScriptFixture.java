@@ -1,6 +1,7 @@
 package dev.ensembled.reconciler.desired;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,6 +37,8 @@ abstract class StartScriptFixture {
     /** What a shell does first, as the administrator of a namespace in which only the script runs. */
     String before = "";
 
+    String jvmFlags = "";
+
     @BeforeEach
     void provide() throws IOException {
         for (String folder : List.of(
@@ -55,7 +58,7 @@ abstract class StartScriptFixture {
         write("config/logback.xml", "<configuration/>\n");
         // As the kubelet writes it for a pod without that annotation.
         write("start-permit/start-permit", "");
-        for (String script : List.of("start.sh", "start-disk.sh", "start-server.sh")) {
+        for (String script : List.of("start.sh", "start-disk.sh", "start-purge.sh", "start-server.sh")) {
             try (InputStream content = StartScriptFixture.class.getResourceAsStream(script)) {
                 Files.copy(content, directory.resolve("config").resolve(script));
             }
@@ -97,6 +100,17 @@ abstract class StartScriptFixture {
         write("data/version-2/snapshot.0", snapshot);
     }
 
+    /** Runs these commands first, which may mount file systems that only the script sees. */
+    void mounting(String commands) throws Exception {
+        Process probe = new ProcessBuilder(
+                        "unshare", "--user", "--map-root-user", "--mount", "mount", "-t", "tmpfs", "x", at("users"))
+                .start();
+        assumeThat(probe.waitFor())
+                .as("a process may mount a file system in a namespace of its own")
+                .isZero();
+        before = commands;
+    }
+
     int run(String host) throws Exception {
         start(host);
         return end();
@@ -118,6 +132,7 @@ abstract class StartScriptFixture {
         Map<String, String> environment = builder.environment();
         environment.put("PATH", at("bin") + ":" + System.getenv("PATH"));
         environment.put("HOSTNAME", host);
+        environment.put(PodTemplate.FLAGS, jvmFlags);
         environment.put("ENSEMBLED_ENSEMBLE", ENSEMBLE);
         environment.put(StartPermitText.POD_UID, POD);
         environment.put("ENSEMBLED_WAIT_SECONDS", String.valueOf(waitSeconds));

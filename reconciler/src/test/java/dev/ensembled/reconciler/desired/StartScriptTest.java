@@ -1,7 +1,6 @@
 package dev.ensembled.reconciler.desired;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.ensembled.reconciler.observed.Cause;
 import dev.ensembled.reconciler.observed.Instance.Disk;
@@ -536,26 +535,11 @@ class StartScriptTest extends StartScriptFixture {
         write("data/ensembled/zoo.cfg.dynamic.100000000", "server.3=c\n");
         run("kafka-2");
         Files.delete(directory.resolve("arguments"));
-        // Another file system, which only this process sees
-        before =
+        mounting(
                 """
                 cp -a data kept && mount -t tmpfs -o size=256k tmpfs data && cp -a kept/. data
                 ! head -c 1m /dev/zero >data/version-2/log.1 && ! echo more >data/more || exit 99
-                """;
-        assumeThat(new ProcessBuilder(
-                                "unshare",
-                                "--user",
-                                "--map-root-user",
-                                "--mount",
-                                "mount",
-                                "-t",
-                                "tmpfs",
-                                "x",
-                                at("users"))
-                        .start()
-                        .waitFor())
-                .as("a process may mount a file system in a namespace of its own")
-                .isZero();
+                """);
 
         assertThat(run("kafka-2")).as(read("output")).isEqualTo(7);
 

@@ -1,0 +1,71 @@
+package dev.ensembled.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.ensembled.e2e.harness.Ballast;
+import dev.ensembled.e2e.harness.Ensemble;
+import dev.ensembled.e2e.harness.EnsembleFile;
+import dev.ensembled.e2e.harness.Ledger;
+import dev.ensembled.e2e.harness.Stage;
+import dev.ensembled.e2e.harness.TestCluster;
+import dev.ensembled.e2e.harness.VolumeClaims;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The transaction log stays within a volume whose size is enforced. */
+@Tag("long")
+class SmallVolumeIT {
+    @RegisterExtension
+    static final Stage STAGE = new Stage("small");
+
+    private final List<Runnable> unmounts = new ArrayList<>();
+
+    @AfterEach
+    void unmount() {
+        unmounts.forEach(Runnable::run);
+    }
+
+    @Test
+    void writesOfMoreThanTwiceTheVolumeDoNotFillIt() {
+        assumeThat(TestCluster.script()).as("the nodes run on this machine").isPresent();
+        EnsembleFile file = STAGE.file("small", 3).with("storage: {size: 128Mi}");
+        Ensemble ensemble = STAGE.create(file);
+        STAGE.push(file.with("stopped: true"));
+        await("stopped").atMost(Duration.ofMinutes(5)).until(() -> ensemble.reason("Ready")
+                .equals("Stopped"));
+        VolumeClaims claims = new VolumeClaims(STAGE.client(), STAGE.namespace(), "small");
+        claims.uids().keySet().forEach(claim -> unmounts.add(claims.enforceSize(claim)));
+        String commit = STAGE.push(file);
+        STAGE.awaitSettled(ensemble, commit);
+
+        try (Ledger ledger = Ledger.open(ensemble.clientAddress(), Duration.ofMillis(200))) {
+            Ballast.overwrite(ensemble.clientAddress(), "/hot", 100_000, 3_000);
+            ledger.stop();
+            STAGE.awaitSettled(ensemble, commit);
+            for (String pod : ensemble.pods().uids().keySet()) {
+                await("the volume of " + pod + " has room").until(() -> percentUsed(pod), percent -> percent < 60);
+            }
+
+            // All servers load their data from the files that were kept.
+            List<String> previous = List.copyOf(ensemble.pods().uids().values());
+            STAGE.deleteAtOnce(ensemble.pods().uids().keySet());
+            await("new pods").atMost(Duration.ofMinutes(5)).until(() -> ensemble.pods().uids().values().stream()
+                    .noneMatch(previous::contains));
+            STAGE.awaitSettled(ensemble, commit);
+            assertThat(ledger.missingFrom(ensemble.pods().addresses().values())).isEmpty();
+        }
+    }
+
+    private static int percentUsed(String pod) {
+        String df = TestCluster.kubectl("-n", STAGE.namespace(), "exec", pod, "--", "df", "--output=pcent", "/datalog")
+                .run();
+        return Integer.parseInt(df.replaceAll("[^0-9]", ""));
+    }
+}
