@@ -113,6 +113,20 @@ data:
         done < <(df -P "$data_dir" "$log_dir" 2>/dev/null | sort -u -k 1,4)
     }
 
+    # Succeeds and prints the reason if the server may not write to a directory that it needs. ensembled parses this line.
+    describe_wrong_owner() {
+        local directory
+        for directory in "$state_dir" "$data_dir/version-2" "$log_dir/version-2"; do
+            if [ ! -e "$directory" ]; then directory=${directory%/*}; fi
+            # The error tells a missing permission from a read-only file system.
+            if [ -e "$directory" ] && [ ! -w "$directory" ] && [[ $(LC_ALL=C touch -c "$directory" 2>&1) == *'Permission denied'* ]]; then
+                echo "$directory belongs to $(stat -c %u:%g "$directory"), but the server runs as $(id -u):$(id -g)"
+                return 0
+            fi
+        done
+        return 1
+    }
+
     # Moves the transaction log after a log volume was added or removed. Safe to interrupt and repeat.
     move_log_to_its_volume() {
         rm -rf "$previous_log_dir/version-2.new"
@@ -683,6 +697,8 @@ data:
     }
 
     read_server_id
+    # This check comes first, because data that the server may not read would look like a blank volume.
+    if reason=$(describe_wrong_owner); then fail 1 "$reason"; fi
     move_log_to_its_volume
     move_log_of_zeros_aside_if_alone
     check_start
@@ -719,7 +735,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 0b87df837e
+    ensembled.dev/applied: 4a125a0019
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -727,7 +743,7 @@ metadata:
     app.kubernetes.io/instance: dev
     app.kubernetes.io/managed-by: ensembled
     app.kubernetes.io/name: zookeeper
-  name: dev-config-1da5152476
+  name: dev-config-1d9f59fba7
   namespace: zookeeper
 ---
 apiVersion: v1
@@ -822,7 +838,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: a01b3f2897
+    ensembled.dev/applied: eb23374536
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -849,7 +865,7 @@ spec:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "conf,logs,tmp"
-        ensembled.dev/aspect-config: 1da5152476
+        ensembled.dev/aspect-config: 1d9f59fba7
         ensembled.dev/aspect-credentials: b0efbbc430
         ensembled.dev/aspect-image: "4e34561843"
         ensembled.dev/aspect-jvm: a6eca8cdf4
@@ -975,7 +991,7 @@ spec:
       - emptyDir: {}
         name: tmp
       - configMap:
-          name: dev-config-1da5152476
+          name: dev-config-1d9f59fba7
         name: ensembled-config
       - downwardAPI:
           items:
@@ -1121,6 +1137,20 @@ data:
         done < <(df -P "$data_dir" "$log_dir" 2>/dev/null | sort -u -k 1,4)
     }
 
+    # Succeeds and prints the reason if the server may not write to a directory that it needs. ensembled parses this line.
+    describe_wrong_owner() {
+        local directory
+        for directory in "$state_dir" "$data_dir/version-2" "$log_dir/version-2"; do
+            if [ ! -e "$directory" ]; then directory=${directory%/*}; fi
+            # The error tells a missing permission from a read-only file system.
+            if [ -e "$directory" ] && [ ! -w "$directory" ] && [[ $(LC_ALL=C touch -c "$directory" 2>&1) == *'Permission denied'* ]]; then
+                echo "$directory belongs to $(stat -c %u:%g "$directory"), but the server runs as $(id -u):$(id -g)"
+                return 0
+            fi
+        done
+        return 1
+    }
+
     # Moves the transaction log after a log volume was added or removed. Safe to interrupt and repeat.
     move_log_to_its_volume() {
         rm -rf "$previous_log_dir/version-2.new"
@@ -1691,6 +1721,8 @@ data:
     }
 
     read_server_id
+    # This check comes first, because data that the server may not read would look like a blank volume.
+    if reason=$(describe_wrong_owner); then fail 1 "$reason"; fi
     move_log_to_its_volume
     move_log_of_zeros_aside_if_alone
     check_start
@@ -1728,7 +1760,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 1ae5346612
+    ensembled.dev/applied: 6c823bb431
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -1736,7 +1768,7 @@ metadata:
     app.kubernetes.io/instance: production
     app.kubernetes.io/managed-by: ensembled
     app.kubernetes.io/name: zookeeper
-  name: production-config-c89bff1d91
+  name: production-config-860baba047
   namespace: zookeeper
 ---
 apiVersion: v1
@@ -1831,7 +1863,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: f654b2f165
+    ensembled.dev/applied: 615f6816dc
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -1858,7 +1890,7 @@ spec:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "conf,logs,tmp"
-        ensembled.dev/aspect-config: c89bff1d91
+        ensembled.dev/aspect-config: 860baba047
         ensembled.dev/aspect-credentials: b0efbbc430
         ensembled.dev/aspect-image: "4e34561843"
         ensembled.dev/aspect-jvm: a6eca8cdf4
@@ -1984,7 +2016,7 @@ spec:
       - emptyDir: {}
         name: tmp
       - configMap:
-          name: production-config-c89bff1d91
+          name: production-config-860baba047
         name: ensembled-config
       - downwardAPI:
           items:

@@ -105,6 +105,20 @@ data:
         done < <(df -P "$data_dir" "$log_dir" 2>/dev/null | sort -u -k 1,4)
     }
 
+    # Succeeds and prints the reason if the server may not write to a directory that it needs. ensembled parses this line.
+    describe_wrong_owner() {
+        local directory
+        for directory in "$state_dir" "$data_dir/version-2" "$log_dir/version-2"; do
+            if [ ! -e "$directory" ]; then directory=${directory%/*}; fi
+            # The error tells a missing permission from a read-only file system.
+            if [ -e "$directory" ] && [ ! -w "$directory" ] && [[ $(LC_ALL=C touch -c "$directory" 2>&1) == *'Permission denied'* ]]; then
+                echo "$directory belongs to $(stat -c %u:%g "$directory"), but the server runs as $(id -u):$(id -g)"
+                return 0
+            fi
+        done
+        return 1
+    }
+
     # Moves the transaction log after a log volume was added or removed. Safe to interrupt and repeat.
     move_log_to_its_volume() {
         rm -rf "$previous_log_dir/version-2.new"
@@ -704,6 +718,8 @@ data:
     }
 
     read_server_id
+    # This check comes first, because data that the server may not read would look like a blank volume.
+    if reason=$(describe_wrong_owner); then fail 1 "$reason"; fi
     move_log_to_its_volume
     move_log_of_zeros_aside_if_alone
     check_start
@@ -747,7 +763,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: bd1c84bf58
+    ensembled.dev/applied: f640588135
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -755,7 +771,7 @@ metadata:
     app.kubernetes.io/managed-by: ensembled-adoption
     app.kubernetes.io/name: zookeeper
     ensembled.dev/ensemble: kafka
-  name: kafka-config-fead0bb3e8
+  name: kafka-config-1ce99439bb
   namespace: streaming
 ---
 apiVersion: v1
@@ -905,7 +921,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 17f16751d8
+    ensembled.dev/applied: de5e9437e5
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -932,7 +948,7 @@ spec:
         argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "conf,logs,tmp"
         ensembled.dev/aspect-client-tls: ed48946de7
-        ensembled.dev/aspect-config: f19dfc7b9c
+        ensembled.dev/aspect-config: e2b07880c8
         ensembled.dev/aspect-credentials: b0efbbc430
         ensembled.dev/aspect-image: 4e34561843
         ensembled.dev/aspect-jvm: 6edf997230
@@ -1072,7 +1088,7 @@ spec:
       - emptyDir: {}
         name: tmp
       - configMap:
-          name: kafka-config-fead0bb3e8
+          name: kafka-config-1ce99439bb
         name: ensembled-config
       - downwardAPI:
           items:

@@ -101,6 +101,20 @@ data:
         done < <(df -P "$data_dir" "$log_dir" 2>/dev/null | sort -u -k 1,4)
     }
 
+    # Succeeds and prints the reason if the server may not write to a directory that it needs. ensembled parses this line.
+    describe_wrong_owner() {
+        local directory
+        for directory in "$state_dir" "$data_dir/version-2" "$log_dir/version-2"; do
+            if [ ! -e "$directory" ]; then directory=${directory%/*}; fi
+            # The error tells a missing permission from a read-only file system.
+            if [ -e "$directory" ] && [ ! -w "$directory" ] && [[ $(LC_ALL=C touch -c "$directory" 2>&1) == *'Permission denied'* ]]; then
+                echo "$directory belongs to $(stat -c %u:%g "$directory"), but the server runs as $(id -u):$(id -g)"
+                return 0
+            fi
+        done
+        return 1
+    }
+
     # Moves the transaction log after a log volume was added or removed. Safe to interrupt and repeat.
     move_log_to_its_volume() {
         rm -rf "$previous_log_dir/version-2.new"
@@ -671,6 +685,8 @@ data:
     }
 
     read_server_id
+    # This check comes first, because data that the server may not read would look like a blank volume.
+    if reason=$(describe_wrong_owner); then fail 1 "$reason"; fi
     move_log_to_its_volume
     move_log_of_zeros_aside_if_alone
     check_start
@@ -707,7 +723,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 5101c4a04e
+    ensembled.dev/applied: cd8c725fd2
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -715,7 +731,7 @@ metadata:
     app.kubernetes.io/instance: kafka
     app.kubernetes.io/managed-by: ensembled
     app.kubernetes.io/name: zookeeper
-  name: kafka-config-1da5152476
+  name: kafka-config-1d9f59fba7
   namespace: streaming
 ---
 apiVersion: v1
@@ -810,7 +826,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 88d179bb9f
+    ensembled.dev/applied: 6852297a5e
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -837,7 +853,7 @@ spec:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "conf,logs,tmp"
-        ensembled.dev/aspect-config: 1da5152476
+        ensembled.dev/aspect-config: 1d9f59fba7
         ensembled.dev/aspect-credentials: b0efbbc430
         ensembled.dev/aspect-image: 4e34561843
         ensembled.dev/aspect-jvm: 6edf997230
@@ -963,7 +979,7 @@ spec:
       - emptyDir: {}
         name: tmp
       - configMap:
-          name: kafka-config-1da5152476
+          name: kafka-config-1d9f59fba7
         name: ensembled-config
       - downwardAPI:
           items:

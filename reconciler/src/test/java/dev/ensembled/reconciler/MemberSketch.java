@@ -191,6 +191,11 @@ public final class MemberSketch {
             public String moveDataAsideAndRestart() {
                 return "mv version-2 old && restart";
             }
+
+            @Override
+            public String changeOwner(String owner) {
+                return "chown -R " + owner + " /data";
+            }
         });
         return this;
     }

@@ -1,7 +1,10 @@
 package dev.ensembled.kubernetes.observe;
 
 import dev.ensembled.reconciler.observed.Diagnosis;
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Volume;
+import java.util.stream.Collectors;
 
 /** The commands that repair the server of a pod. */
 record PodCommands(Pod pod) implements Diagnosis.Commands {
@@ -16,6 +19,34 @@ record PodCommands(Pod pod) implements Diagnosis.Commands {
     @Override
     public String moveDataAsideAndRestart() {
         return exec("mv /data/version-2 /data/version-2.$(date +%s)") + " && " + delete();
+    }
+
+    /** The server's own image has chown, and needs no other registry. */
+    @Override
+    public String changeOwner(String owner) {
+        Container server = pod.getSpec().getContainers().stream()
+                .filter(container -> container.getName().equals(PodPhase.SERVER))
+                .findFirst()
+                .orElseThrow();
+        String mounts = pod.getSpec().getVolumes().stream()
+                .filter(this::isFromClaimTemplate)
+                .map(Volume::getName)
+                .sorted()
+                .map(name -> "{name: " + name + ", mountPath: /volumes/" + name + "}")
+                .collect(Collectors.joining(", "));
+        return "change the owner of the volume and its files to " + owner + " on the storage system. Or allow the Pod"
+                + " Security Standard baseline in the namespace and in the daemon (ENSEMBLED_POD_SECURITY), and add this"
+                + " to the spec: podTemplate: {spec: {initContainers: [{name: volume-owner, image: '"
+                + server.getImage()
+                + "', command: [chown, -R, '" + owner + "', /volumes], securityContext: {runAsUser: 0}, volumeMounts: ["
+                + mounts + "]}]}}";
+    }
+
+    private boolean isFromClaimTemplate(Volume volume) {
+        return volume.getPersistentVolumeClaim() != null
+                && volume.getPersistentVolumeClaim()
+                        .getClaimName()
+                        .equals(volume.getName() + "-" + pod.getMetadata().getName());
     }
 
     private String exec(String command) {

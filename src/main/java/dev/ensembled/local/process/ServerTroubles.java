@@ -67,6 +67,11 @@ record ServerTroubles(ServerDirectory files, SlotState state) implements Diagnos
                         .orElse("");
     }
 
+    @Override
+    public String changeOwner(String owner) {
+        return "chown -R " + owner + " " + quoted(files.dir());
+    }
+
     private static String quoted(Path path) {
         return "'" + path.toAbsolutePath().toString().replace("'", "'\\''") + "'";
     }

@@ -44,7 +44,7 @@ record PodTemplate(Desired desired, ServerFiles files, Shape shape) {
         ObjectNode owned = tree(owned());
         ObjectNode users = tree(desired.spec().podTemplate());
         withoutOwned(users);
-        SidecarDefaults.putInto(users);
+        SidecarDefaults.putInto(users, names());
         ObjectNode defaults = tree(defaults());
         desired.spec().podTemplateUnset().forEach(path -> TemplatePath.of(path).removeFrom(defaults));
         ObjectNode merged = TemplateMerge.over(TemplateMerge.over(defaults, users), owned);

@@ -3,6 +3,8 @@ package dev.ensembled.reconciler.desired;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The defaults for every container other than the server's, where a pod template does not set them. The security
@@ -12,7 +14,14 @@ import java.util.List;
 final class SidecarDefaults {
     private SidecarDefaults() {}
 
-    static void putInto(ObjectNode users) {
+    static void putInto(ObjectNode users, ObjectNames names) {
+        for (JsonNode container : users.path("spec").path("initContainers")) {
+            if (container.path("securityContext") instanceof ObjectNode context
+                    && context.path("runAsUser").asText().equals("0")
+                    && writesToAny(container, List.of(names.dataClaim(), names.logClaim()))) {
+                allowChangeOfOwner(context);
+            }
+        }
         for (String list : List.of("containers", "initContainers")) {
             for (JsonNode container : users.path("spec").path(list)) {
                 if (container instanceof ObjectNode object
@@ -20,6 +29,31 @@ final class SidecarDefaults {
                     restrict(object.withObject("/securityContext"));
                 }
             }
+        }
+    }
+
+    private static boolean writesToAny(JsonNode container, List<String> volumes) {
+        for (JsonNode mount : container.path("volumeMounts")) {
+            if (volumes.contains(mount.path("name").asText())
+                    && !mount.path("readOnly").asBoolean()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * The usual init container for chown relies on defaults that the servers' pods do not have. CHOWN alone works only once: after
+     * that, root cannot enter private directories such as lost+found.
+     */
+    private static void allowChangeOfOwner(ObjectNode context) {
+        if (!context.has("runAsNonRoot")) {
+            context.put("runAsNonRoot", false);
+        }
+        if (!context.path("capabilities").has("drop")) {
+            Set<String> added = new TreeSet<>(Set.of("CHOWN", "DAC_OVERRIDE", "FOWNER"));
+            context.path("capabilities").path("add").forEach(capability -> added.add(capability.asText()));
+            added.forEach(context.withObject("/capabilities").putArray("add")::add);
         }
     }
 

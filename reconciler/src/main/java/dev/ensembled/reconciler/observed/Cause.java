@@ -21,10 +21,16 @@ public enum Cause {
             "raise spec.storage.size or spec.storage.log.size and push, or free space on the disk"
                     + " of a local ensemble. Do not delete ZooKeeper's files"),
 
+    /** The check before the start reports this. */
+    WRONG_OWNER(
+            "/[^\\s]{1,200} belongs to [0-9]{1,10}:[0-9]{1,10}, but the server runs as ([0-9]{1,10}:[0-9]{1,10})",
+            "It may not write to its volume, because the pod has no fsGroup or the storage driver ignores it",
+            "%s"),
+
     DISK_INACCESSIBLE(
             "Permission denied|Read-only file system|Input/output error",
             "It cannot access a file",
-            "repair the volume or the permissions of the file, or push a revert"),
+            "repair the volume, or give the server's user access to the file"),
 
     /** A length that is negative, or 500 MB and more, was read from a damaged file: four bytes of text are above that. */
     RECORD_TOO_LARGE(

@@ -18,6 +18,9 @@ public record Diagnosis(Cause cause, String signature, String remedy) {
 
         /** Renames the directory of the snapshots and restarts the server, which then finds no data. */
         String moveDataAsideAndRestart();
+
+        /** Returns how to give the server's volumes to an owner, which is written as {@code UID:GID}. */
+        String changeOwner(String owner);
     }
 
     /** Returns what the last output of a server that has ended reveals. */
@@ -44,6 +47,7 @@ public record Diagnosis(Cause cause, String signature, String remedy) {
             case RECORD_TOO_LARGE -> Long.toString(2 * Long.highestOneBit(Long.parseLong(found.group(1))));
             case LOG_OF_ZEROS -> commands.moveLogAside(found.group(1));
             case EPOCH_AHEAD -> commands.moveDataAsideAndRestart();
+            case WRONG_OWNER -> commands.changeOwner(found.group(1));
             case HEAP_FULL, DISK_FULL, DISK_INACCESSIBLE -> "";
         };
     }

@@ -161,9 +161,9 @@ public record Instance(
         return problem == Problem.HEAP_FULL || problem == Problem.MEMORY_LIMIT;
     }
 
-    /** Whether its server cannot serve at this revision however long it is given: it needs more memory, or a larger buffer. */
+    /** Whether its server cannot serve at this revision however long it is given: it needs more memory, a larger buffer, or access to its volume. */
     public boolean wouldFailAgain() {
-        return ranOutOfMemory() || has(Cause.RECORD_TOO_LARGE);
+        return ranOutOfMemory() || has(Cause.RECORD_TOO_LARGE) || has(Cause.WRONG_OWNER);
     }
 
     /** Whether the log of its server reveals this cause. */

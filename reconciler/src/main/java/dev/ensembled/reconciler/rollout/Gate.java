@@ -88,6 +88,8 @@ public enum Gate {
             PEOPLE,
             "",
             "the pod's events are in the reason; repair the storage, or push a revert. If the volume is gone for good, run the command in the reason."),
+    MEMBER_VOLUME_OWNER(
+            PEOPLE, "", "change the volume's owner on the storage system, or push the init container in the reason."),
     MEMBER_NOT_STARTING(PEOPLE, "", "the reason has the error from Kubernetes; fix it, or push a revert."),
     MEMBER_CRASHING(PEOPLE, "", "the errors in its last output are in the reason; push a fix or a revert."),
     MEMBER_OUT_OF_MEMORY(

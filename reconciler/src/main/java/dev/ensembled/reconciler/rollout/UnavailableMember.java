@@ -10,6 +10,7 @@ import dev.ensembled.reconciler.rollout.GateCheck.Closed;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A member that is not back: why, how long the rollout waits for it, and at which gate the ensemble stalls after that.
@@ -24,6 +25,9 @@ final class UnavailableMember {
 
     /** A server also closes its connections for a moment whenever it loses its leader. */
     private static final Duration LONGER_THAN_AN_ELECTION = Duration.ofSeconds(5);
+
+    /** The gates whose cause may be gone at the next revision. */
+    private static final Set<Gate> FIXED_BY_A_PUSH = Set.of(Gate.MEMBER_MAX_BUFFER, Gate.MEMBER_VOLUME_OWNER);
 
     private final Situation situation;
     private final Member member;
@@ -61,9 +65,8 @@ final class UnavailableMember {
     }
 
     private Optional<Closed> closed() {
-        // Of these causes, only a buffer that is too small may be gone at the next revision.
         Optional<Gate> repair = repairGate()
-                .filter(gate -> gate != Gate.MEMBER_MAX_BUFFER || !isOutdated() || progressDeadline.hasPassed());
+                .filter(gate -> !FIXED_BY_A_PUSH.contains(gate) || !isOutdated() || progressDeadline.hasPassed());
         if (repair.isPresent()) {
             Diagnosis found = diagnosis().orElseThrow();
             return Closed.stalledAs(
@@ -121,6 +124,7 @@ final class UnavailableMember {
     private Optional<Gate> repairGate() {
         return diagnosis().flatMap(found -> switch (found.cause()) {
             case RECORD_TOO_LARGE -> Optional.of(Gate.MEMBER_MAX_BUFFER);
+            case WRONG_OWNER -> Optional.of(Gate.MEMBER_VOLUME_OWNER);
             case LOG_OF_ZEROS ->
                 Optional.of(Gate.MEMBER_LOG_ZEROS).filter(gate -> !DataLoss.quorumHasItsData(situation));
             // Without a quorum, its data may be needed, and the next leader may have a higher epoch.

@@ -37,6 +37,20 @@ volumes_filled_to() {
     done < <(df -P "$data_dir" "$log_dir" 2>/dev/null | sort -u -k 1,4)
 }
 
+# Succeeds and prints the reason if the server may not write to a directory that it needs. ensembled parses this line.
+describe_wrong_owner() {
+    local directory
+    for directory in "$state_dir" "$data_dir/version-2" "$log_dir/version-2"; do
+        if [ ! -e "$directory" ]; then directory=${directory%/*}; fi
+        # The error tells a missing permission from a read-only file system.
+        if [ -e "$directory" ] && [ ! -w "$directory" ] && [[ $(LC_ALL=C touch -c "$directory" 2>&1) == *'Permission denied'* ]]; then
+            echo "$directory belongs to $(stat -c %u:%g "$directory"), but the server runs as $(id -u):$(id -g)"
+            return 0
+        fi
+    done
+    return 1
+}
+
 # Moves the transaction log after a log volume was added or removed. Safe to interrupt and repeat.
 move_log_to_its_volume() {
     rm -rf "$previous_log_dir/version-2.new"

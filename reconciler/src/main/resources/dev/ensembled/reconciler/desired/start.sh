@@ -221,6 +221,8 @@ configure_users() {
 }
 
 read_server_id
+# This check comes first, because data that the server may not read would look like a blank volume.
+if reason=$(describe_wrong_owner); then fail 1 "$reason"; fi
 move_log_to_its_volume
 move_log_of_zeros_aside_if_alone
 check_start

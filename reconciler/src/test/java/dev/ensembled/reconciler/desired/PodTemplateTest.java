@@ -3,13 +3,14 @@ package dev.ensembled.reconciler.desired;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.ensembled.reconciler.spec.Specs;
 import dev.ensembled.reconciler.spec.model.ZooKeeperEnsemble;
 import dev.ensembled.reconciler.spec.read.ParsedCommit;
 import dev.ensembled.reconciler.spec.read.SourceFile;
 import dev.ensembled.reconciler.spec.read.SpecReader;
+import dev.ensembled.reconciler.spec.validation.Policy;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,6 +19,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PodTemplateTest {
 
     private static JsonNode template(String lines) {
+        return template(lines, Policy.DEFAULT);
+    }
+
+    private static JsonNode template(String lines, Policy policy) {
         String text =
                 """
                 apiVersion: ensembled.dev/v1beta1
@@ -28,7 +33,7 @@ class PodTemplateTest {
                   voters: 3
                 """
                         + lines.indent(2);
-        ParsedCommit parsed = new SpecReader("default", Set.of()).read(List.of(SourceFile.of("kafka.yaml", text)));
+        ParsedCommit parsed = new SpecReader("default", policy).read(List.of(SourceFile.of("kafka.yaml", text)));
         assertThat(parsed.violations()).isEmpty();
         ZooKeeperEnsemble resource = parsed.ensembles().get(0).resource();
         return CanonicalJson.tree(Manifests.of(Desired.of(resource.id(), resource.getSpec(), 1))
@@ -120,5 +125,22 @@ class PodTemplateTest {
                         .isLessThanOrEqualTo(Quantity.getAmountInBytes(Quantity.parse(limit.asText())));
             }
         });
+    }
+
+    @Test
+    void onlyARootInitContainerOnADataVolumeGetsWhatChownNeeds() {
+        String root = "image: a, securityContext: {runAsUser: 0, capabilities: {add: [CHOWN]}}";
+        JsonNode template = template(
+                "podTemplate: {spec: {initContainers: [{name: a, " + root
+                        + ", volumeMounts: [{name: data, mountPath: /v}]}," + " {name: b, " + root
+                        + ", volumeMounts: [{name: data, mountPath: /v, readOnly: true}]}]}}",
+                Specs.policy(Policy.PodSecurity.BASELINE, Policy.JvmOptions.SAFE));
+
+        assertThat(template.at("/spec/initContainers/0/securityContext").toString())
+                .contains(
+                        "\"runAsNonRoot\":false",
+                        "{\"add\":[\"CHOWN\",\"DAC_OVERRIDE\",\"FOWNER\"],\"drop\":[\"ALL\"]}");
+        assertThat(template.at("/spec/initContainers/1/securityContext").toString())
+                .doesNotContain("runAsNonRoot", "DAC_OVERRIDE");
     }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How the start script treats volumes that are small, fill up, or belong to another user. */
+/** How the start script treats volumes that are small, fill up, or cannot be written. */
 class StartScriptVolumesTest extends StartScriptFixture {
     private static final String COMPLETE = "tree\0\0\0\1/";
 
@@ -90,6 +90,15 @@ class StartScriptVolumesTest extends StartScriptFixture {
         assertThat(read("output"))
                 .contains("ensembled: the volume at " + at("datalog") + " is 75 percent full\n")
                 .doesNotContain("datalog is 74 percent");
+    }
+
+    @Test
+    void readOnlyVolumeIsNotBlamedOnItsOwner() throws Exception {
+        mounting("mount -t tmpfs -o ro tmpfs data && ");
+
+        assertThat(run("kafka-2")).isNotZero();
+
+        assertThat(read("output")).doesNotContain("belongs to");
     }
 
     private void haveManySnapshots() throws Exception {

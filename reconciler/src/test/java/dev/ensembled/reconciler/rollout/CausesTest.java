@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CausesTest {
     static final String TOO_LARGE = "java.io.IOException: Unreasonable length = 2480438";
     static final String EPOCH = "java.io.IOException: Leaders epoch, 1 is less than accepted epoch, 7";
+    static final String OWNED_BY_ROOT = "/data belongs to 0:0, but the server runs as 1000:1000";
     private static final String ZEROS = "the newest transaction log, log.100001000, contains only zeros";
     private static final Instant JUST_NOW = Scene.NOW.minusSeconds(1);
 
@@ -111,5 +112,27 @@ class CausesTest {
         // Not while it may form a quorum with a member that cannot be read
         scene.member(3).unknown();
         assertThat(next(scene)).isInstanceOf(Decision.Wait.class);
+    }
+
+    @Test
+    void volumeOfAnotherOwnerStallsAtOnceUntilAPushReplacesThePod() {
+        Scene scene = Scene.of(3);
+        scene.member(2).crashed().readySince(JUST_NOW).logging(OWNED_BY_ROOT);
+
+        assertThat(next(scene).closedGate()).contains(Gate.MEMBER_VOLUME_OWNER);
+        assertThat(next(scene).reason()).contains("chown -R 1000:1000").doesNotContain("revert");
+
+        assertThat(next(scene.wanting("new")).reason()).startsWith("member 2 is outdated");
+    }
+
+    @Test
+    void fixForTheOwnerOfAllVolumesDoesNotWaitForTheDeadline() {
+        Scene scene = Scene.of(3).wanting("new").ledByNobody();
+        for (int id = 1; id <= 3; id++) {
+            scene.member(id).crashed().readySince(JUST_NOW).logging(OWNED_BY_ROOT);
+        }
+
+        assertThat(next(scene).closedGate()).isEmpty();
+        assertThat(next(scene).reason()).contains("is outdated");
     }
 }

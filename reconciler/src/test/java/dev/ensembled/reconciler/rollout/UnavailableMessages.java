@@ -247,6 +247,12 @@ final class UnavailableMessages {
                                 .logging("java.io.IOException: No space left on device")
                                 .scene()),
                 ClosedGate.of(
+                        "A volume belongs to root",
+                        second().crashed()
+                                .readySince(JUST_NOW)
+                                .logging(CausesTest.OWNED_BY_ROOT)
+                                .scene()),
+                ClosedGate.of(
                         "A server cannot load a large record",
                         second().crashed()
                                 .readySince(JUST_NOW)

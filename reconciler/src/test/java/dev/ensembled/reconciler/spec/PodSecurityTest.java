@@ -111,4 +111,27 @@ class PodSecurityTest {
             }
         }
     }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "BASELINE   | initContainers | data    | | ",
+                "PRIVILEGED | initContainers | datalog | | ",
+                "RESTRICTED | initContainers | data    | | ENSEMBLED_POD_SECURITY=baseline",
+                "PRIVILEGED | initContainers | data    | Always | a sidecar may only read it",
+                "PRIVILEGED | containers     | data    | | a sidecar may only read it",
+                "PRIVILEGED | initContainers | logs    | | a sidecar may only read it",
+                "PRIVILEGED | initContainers | conf    | | only the server may mount"
+            })
+    void onlyAnInitContainerMayWriteToADataVolumeIfThePolicyAllowsRoot(
+            PodSecurity level, String list, String volume, String restartPolicy, String refusal) {
+        String spec = "podTemplate: {spec: {%s: [{name: a, image: a, %svolumeMounts: [{name: %s, mountPath: /v}]}]}}"
+                .formatted(list, restartPolicy == null ? "" : "restartPolicy: " + restartPolicy + ", ", volume);
+
+        assertThat(Specs.read(Specs.with(spec), Specs.policy(level, JvmOptions.SAFE))
+                        .violations())
+                .hasSize(refusal == null ? 0 : 1)
+                .allSatisfy(violation -> assertThat(violation.message()).contains(refusal));
+    }
 }

@@ -185,7 +185,7 @@ class PodTemplateOwnershipTest {
             })
     void sidecarMayNotUseWhatBelongsToTheServer(String fields, String words) {
         assertRefused(pod("containers: [{name: a, image: a, " + fields + "}]"), words);
-        assertRefused(pod("initContainers: [{name: a, image: a, " + fields + "}]"), words);
+        assertRefused(pod("initContainers: [{name: a, image: a, restartPolicy: Always, " + fields + "}]"), words);
     }
 
     @Test

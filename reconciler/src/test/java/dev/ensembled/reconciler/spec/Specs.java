@@ -103,7 +103,7 @@ public final class Specs {
     }
 
     /** A policy that differs from the default in these two values. */
-    static Policy policy(Policy.PodSecurity podSecurity, Policy.JvmOptions jvmOptions) {
+    public static Policy policy(Policy.PodSecurity podSecurity, Policy.JvmOptions jvmOptions) {
         return new Policy(
                 Set.of(), Optional.empty(), podSecurity, jvmOptions, Set.of(), Set.of(), Policy.Exposure.CLUSTER);
     }

@@ -65,7 +65,7 @@ final class SpecRules {
                 new PodTemplateRule(),
                 new NodeLabelRule(),
                 new UnsetRule(policy.podSecurity()),
-                new ContainersRule(),
+                new ContainersRule(policy.podSecurity()),
                 new ResourcesRule(),
                 new CredentialsRule(policy),
                 new PodSecurityRule(policy.podSecurity()));

@@ -1,6 +1,7 @@
 package dev.ensembled.reconciler.spec.validation.pod;
 
 import dev.ensembled.reconciler.spec.validation.Findings;
+import dev.ensembled.reconciler.spec.validation.Policy.PodSecurity;
 import dev.ensembled.reconciler.spec.validation.Scalars;
 import dev.ensembled.reconciler.spec.validation.ServerPorts;
 import dev.ensembled.reconciler.spec.validation.SpecRule;
@@ -8,19 +9,28 @@ import dev.ensembled.reconciler.spec.validation.VersionRule;
 import dev.ensembled.reconciler.spec.yaml.YamlNode.Mapping;
 import dev.ensembled.reconciler.spec.yaml.YamlNode.Scalar;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
  * Each container of a pod template has a unique name. The container named {@code zookeeper} is the server's
  * ({@link ServerContainerRule}); any other is a sidecar, which must not use the server's ports and may only read its
- * volumes.
+ * volumes. Under a policy that allows root, an init container may write to the data volumes, to change their owner.
  */
 public final class ContainersRule implements SpecRule {
     /** With passwords or private keys; {@code start.sh} writes those of users to {@code conf}. */
     private static final Pattern CREDENTIALS = Pattern.compile("conf|ensembled-(super|users|stores|.*-tls)");
 
     private static final Set<String> PORT_NAMES = Set.of("client", "secure-client", "quorum", "election");
+
+    private static final Set<String> DATA_VOLUMES = Set.of("data", "datalog");
+
+    private final PodSecurity level;
+
+    public ContainersRule(PodSecurity level) {
+        this.level = level;
+    }
 
     @Override
     public void check(Mapping spec, Findings findings) {
@@ -52,7 +62,7 @@ public final class ContainersRule implements SpecRule {
         }
     }
 
-    private static void sidecar(PodContainer container, String name, Set<String> ports, Findings findings) {
+    private void sidecar(PodContainer container, String name, Set<String> ports, Findings findings) {
         if (container.fields().scalar("image").isEmpty()) {
             findings.violation(
                     container.fields().location(), container.path() + ".image", "must be set for the sidecar " + name);
@@ -74,24 +84,32 @@ public final class ContainersRule implements SpecRule {
                             "is the name of a port of the server, to which Services refer: use another name"));
         });
         for (String list : Set.of("volumeMounts", "volumeDevices")) {
-            container.each(list, (mount, path) -> mount(mount, path, findings));
+            container.each(list, (mount, path) -> mount(container, mount, path, findings));
         }
     }
 
     /** Permits read-only mounts of the server's volumes, for example for a backup. */
-    private static void mount(Mapping mount, String path, Findings findings) {
+    private void mount(PodContainer container, Mapping mount, String path, Findings findings) {
         boolean readOnly = mount.scalar("readOnly").filter(Scalars::isTrue).isPresent();
         mount.scalar("name")
                 .filter(volume -> PodTemplateRule.ownsVolume(volume.text()))
                 .filter(volume -> isSecret(volume) || !readOnly)
-                .ifPresent(
-                        volume -> findings.violation(
-                                volume.location(),
-                                path + ".name",
-                                isSecret(volume)
-                                        ? "only the server may mount its credentials: remove it"
-                                        : "the volume " + volume.text()
-                                                + " belongs to the server, and a sidecar may only read it: set readOnly: true"));
+                .ifPresent(volume -> objection(container, volume)
+                        .ifPresent(why -> findings.violation(volume.location(), path + ".name", why)));
+    }
+
+    private Optional<String> objection(PodContainer container, Scalar volume) {
+        if (isSecret(volume)) {
+            return Optional.of("only the server may mount its credentials: remove it");
+        }
+        String owned = "the volume " + volume.text() + " belongs to the server, and ";
+        if (!container.exitsBeforeServer() || !DATA_VOLUMES.contains(volume.text())) {
+            return Optional.of(owned + "a sidecar may only read it: set readOnly: true");
+        }
+        return level == PodSecurity.RESTRICTED
+                ? Optional.of(owned + "an init container may write to it only if the daemon's policy allows that"
+                        + " (ENSEMBLED_POD_SECURITY=baseline): change the policy, or set readOnly: true")
+                : Optional.empty();
     }
 
     private static boolean isSecret(Scalar volume) {

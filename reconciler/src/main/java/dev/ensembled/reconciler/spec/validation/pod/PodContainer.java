@@ -40,6 +40,11 @@ record PodContainer(Mapping fields, String path, boolean init) {
         return !init && name().filter(name -> name.text().equals(SERVER)).isPresent();
     }
 
+    /** An init container with a restart policy is a sidecar, which keeps running. */
+    boolean exitsBeforeServer() {
+        return init && fields.scalar("restartPolicy").isEmpty();
+    }
+
     /** The action for each item of a list. */
     interface Visit {
         void item(Mapping item, String path);
