@@ -50,9 +50,19 @@ class ManualTest {
 
             // The manual shows the setting next to the spec that needs it.
             String exposure = spec.contains("type: LoadBalancer") ? "external" : "cluster";
+            String podSecurity = spec.contains("runAsUser: 0") ? "baseline" : "restricted";
 
             CommandRun run = CommandRun.of(
-                    "validate", "--namespaces", namespace, "--namespace", namespace, "--exposure", exposure, file);
+                    "validate",
+                    "--namespaces",
+                    namespace,
+                    "--namespace",
+                    namespace,
+                    "--exposure",
+                    exposure,
+                    "--pod-security",
+                    podSecurity,
+                    file);
 
             assertThat(run.code()).as(spec + run.out() + run.err()).isZero();
             assertThat(run.err()).as(spec).doesNotContain("note:");
