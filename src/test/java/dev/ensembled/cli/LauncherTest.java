@@ -14,12 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The launcher of the source tree in several terminals at once, with scripts in the place of Maven and Java. */
 @Timeout(120)
+@Tag("integration")
 class LauncherTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -33,12 +35,19 @@ class LauncherTest {
             touch target/quarkus-app/quarkus-run.jar
             """;
 
-    /** The daemon runs until its input ends. */
+    /** The daemon runs until its input ends, and a class archive is not finished while the file "slow-archive" exists. */
     private static final String JAVA =
             """
             #!/bin/sh
             echo started
-            case "$*" in *" local") read -r _ ;; esac
+            case "$*" in
+              *" local") read -r _ ;;
+              *-Xshare:dump*)
+                echo archive >>archives
+                while [ -f slow-archive ]; do sleep 0.1; done
+                for option; do case $option in -XX:SharedArchiveFile=*) echo classes >"${option#*=}" ;; esac; done ;;
+              *-XX:SharedArchiveFile=*) echo "with the archive" ;;
+            esac
             exit 0
             """;
 
@@ -116,6 +125,27 @@ class LauncherTest {
 
         assertThat(next.waitFor()).isZero();
         assertThat(output(next)).contains("started");
+    }
+
+    @Test
+    void commandsDoNotWaitForTheClassArchive() throws Exception {
+        Path slow = Files.createFile(dir.resolve("slow-archive"));
+        Path archives = dir.resolve("archives");
+
+        assertThat(run("plan")).contains("started").doesNotContain("with the archive");
+        await().atMost(TIMEOUT).until(() -> Files.exists(archives));
+        assertThat(run("plan")).contains("started").doesNotContain("with the archive");
+
+        Files.delete(slow);
+
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(run("plan")).contains("with the archive"));
+        assertThat(Files.readAllLines(archives)).hasSize(1);
+    }
+
+    private String run(String command) throws Exception {
+        Process process = launch(command);
+        assertThat(process.waitFor()).as(output(process)).isZero();
+        return output(process);
     }
 
     private void script(String name, String text) throws IOException {
