@@ -29,6 +29,11 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- Tests with this tag run only with -De2e.all. -->
     <tests.excluded>long</tests.excluded>
+    <!-- A JUnit tag expression for the tests that run without a cluster. The profiles below change it; see docs/testing.md. -->
+    <tests.selected>!integration</tests.selected>
+    <!-- Quarkus builds the application just to list its tests, so their execution is bound only if it has tests to run. -->
+    <tests.quarkus.phase>none</tests.quarkus.phase>
+    <simulation.histories>100</simulation.histories>
 
     <quarkus.version>3.33.2.1</quarkus.version>
     <quarkus-oidc.version>3.33.2</quarkus-oidc.version>
@@ -275,29 +280,18 @@
           <version>${compiler-plugin.version}</version>
           <configuration>
             <parameters>true</parameters>
-            <showWarnings>true</showWarnings>
+            <proc>none</proc>
             <compilerArgs>
-              <arg>-XDcompilePolicy=simple</arg>
               <!-- Commands start faster: each concatenation by invokedynamic is linked at run time, which no archive has. -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xlint:all,-processing,-serial,-classfile</arg>
-              <arg>-Werror</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${error-prone.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
+            <groups>${tests.selected}</groups>
             <excludedGroups>${tests.excluded}</excludedGroups>
           </configuration>
         </plugin>
@@ -349,18 +343,69 @@
             </palantirJavaFormat>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>process-sources</phase>
-            <goals><goal>check</goal></goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <profile>
+      <!-- The static checks: the format, the compiler's warnings and Error Prone. -->
+      <id>checks</id>
+      <build>
+        <plugins>
+          <plugin>
+            <!-- The compiler checks only what it compiles, so the classes of an earlier build must go. -->
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>unchecked-classes</id>
+                <phase>initialize</phase>
+                <goals><goal>clean</goal></goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset><directory>${project.build.outputDirectory}</directory></fileset>
+                    <fileset><directory>${project.build.testOutputDirectory}</directory></fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <inherited>false</inherited>
+            <executions>
+              <execution>
+                <id>format</id>
+                <phase>process-sources</phase>
+                <goals><goal>check</goal></goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <showWarnings>true</showWarnings>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xlint:all,-processing,-serial,-classfile</arg>
+                <arg>-Werror</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${error-prone.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- A test that fails in CI is run once more; .ci/run lists the tests that pass only then, which is a defect too. -->
       <id>ci</id>
@@ -372,6 +417,7 @@
       <properties>
         <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
         <failsafe.rerunFailingTestsCount>1</failsafe.rerunFailingTestsCount>
+        <simulation.histories>500</simulation.histories>
       </properties>
     </profile>
     <profile>
@@ -384,6 +430,30 @@
       </activation>
       <properties>
         <tests.excluded></tests.excluded>
+        <tests.selected>any() | none()</tests.selected>
+        <tests.quarkus.phase>test</tests.quarkus.phase>
+        <simulation.histories>500</simulation.histories>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The tests that start servers, a browser or other programs, instead of the unit tests. -->
+      <id>integration</id>
+      <properties>
+        <tests.selected>integration</tests.selected>
+        <tests.quarkus.phase>test</tests.quarkus.phase>
+      </properties>
+    </profile>
+    <profile>
+      <!-- -Dtest=... finds a class of any group. -->
+      <id>named-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <tests.selected>any() | none()</tests.selected>
+        <simulation.histories>500</simulation.histories>
       </properties>
     </profile>
     <profile>

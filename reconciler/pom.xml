@@ -113,6 +113,9 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <systemPropertyVariables>
+            <simulation.histories>${simulation.histories}</simulation.histories>
+          </systemPropertyVariables>
           <properties>
             <!-- The classes share no state. -->
             <configurationParameters>

@@ -13,6 +13,9 @@
 
   <properties>
     <skipTests>false</skipTests>
+    <!-- A class *IT with one of these two tags needs only this machine. Any other is a scenario of the profile e2e. -->
+    <its.local>(smoke | integration) &amp; (${tests.selected})</its.local>
+    <its.cluster>!smoke &amp; !integration</its.cluster>
   </properties>
 
   <dependencies>
@@ -367,13 +370,7 @@
             </goals>
             <configuration>
               <skipITs>${skipUnitTests}</skipITs>
-              <includes>
-                <include>**/daemon/Local*IT.java</include>
-                <include>**/daemon/AlertIT.java</include>
-                <include>**/daemon/PageIT.java</include>
-              </includes>
-              <!-- Without the excludes of the profile e2e, which leave these classes to this execution. -->
-              <excludes combine.self="override"/>
+              <groups>${its.local}</groups>
               <summaryFile>${project.build.directory}/failsafe-reports/local-summary.xml</summaryFile>
               <!-- Each class has a daemon and servers of its own, and mostly waits for them. -->
               <properties>
@@ -440,7 +437,7 @@
               </execution>
               <execution>
                 <id>quarkus</id>
-                <phase>test</phase>
+                <phase>${tests.quarkus.phase}</phase>
                 <goals><goal>test</goal></goals>
                 <configuration>
                   <includes>
@@ -452,6 +449,19 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- -Dit.test=... finds a class of any group. -->
+      <id>named-it</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <its.local>any() | none()</its.local>
+        <its.cluster>any() | none()</its.cluster>
+      </properties>
     </profile>
     <profile>
       <!-- The suite on a real cluster, see docs/testing.md. -->
@@ -474,11 +484,7 @@
               </execution>
             </executions>
             <configuration>
-              <excludes>
-                <exclude>**/daemon/Local*IT.java</exclude>
-                <exclude>**/daemon/AlertIT.java</exclude>
-                <exclude>**/daemon/PageIT.java</exclude>
-              </excludes>
+              <groups>${its.cluster}</groups>
               <properties>
                 <configurationParameters>
                   junit.jupiter.execution.parallel.enabled = true

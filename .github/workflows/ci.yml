@@ -20,4 +20,6 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
+      # For the tools that .ci/run installs from conda-forge.
+      - uses: mamba-org/setup-micromamba@v2
       - run: bash .ci/run

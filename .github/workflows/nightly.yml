@@ -24,6 +24,8 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
+      # For the tools that .ci/run installs from conda-forge.
+      - uses: mamba-org/setup-micromamba@v2
       # A test that fails is not run once more here, so that one that fails rarely is found.
       - run: >-
           bash .ci/run -De2e.all -Dfuzz.seconds=600 -Dgrowth.commits=20000

@@ -19,7 +19,6 @@ import dev.ensembled.reconciler.observed.Server;
 import dev.ensembled.reconciler.rollout.Decision;
 import dev.ensembled.reconciler.rollout.Step;
 import dev.ensembled.telemetry.progress.ProgressListener;
-import io.quarkus.test.junit.QuarkusTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -227,18 +226,6 @@ class DaemonArchitectureTest {
     }
 
     /** By this name they are found that need a process for themselves (src/pom.xml). */
-    @Test
-    void testsThatStartQuarkusSaySoInTheirName() {
-        classes()
-                .that()
-                .areAnnotatedWith(QuarkusTest.class)
-                .should()
-                .haveSimpleNameEndingWith("QuarkusTest")
-                .check(new ClassFileImporter()
-                        .withImportOption(new ImportOption.OnlyIncludeTests())
-                        .importPackages(DAEMON));
-    }
-
     @Test
     void everyPackageStatesItsPurpose() throws IOException {
         try (Stream<Path> files = Files.walk(SOURCES)) {

@@ -58,7 +58,7 @@ class SafetyRulesTest {
                         .filter(rule -> named(rule).noneMatch(SafetyRulesTest::runsInEachBuild))
                         .map(SafetyRulesTest::title))
                 .as(
-                        "rules in docs/invariants.md without a test that mvn verify runs: all are tagged long, or need a cluster")
+                        "rules in docs/invariants.md without a test that CI runs without a cluster: all are tagged long, or need a cluster")
                 .isEmpty();
     }
 

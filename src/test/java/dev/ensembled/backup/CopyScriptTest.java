@@ -19,6 +19,7 @@ import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.EphemeralTypeEmulate353;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What {@code copy.sh} makes of the data that a learner has left, with real servers that read it. */
 @Timeout(120)
+@Tag("integration")
 class CopyScriptTest {
     private static final int ZNODES = 1_000;
     private static final long ZXID = 0x300000005L;

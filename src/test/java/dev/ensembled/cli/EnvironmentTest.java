@@ -7,10 +7,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands and their environment variables. No locale is set, as in cron and in many containers. */
+@Tag("integration")
 class EnvironmentTest {
     @TempDir
     Path dir;

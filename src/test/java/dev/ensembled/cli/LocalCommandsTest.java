@@ -34,12 +34,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands on the state directory of a local daemon. */
+@Tag("integration")
 class LocalCommandsTest {
     private static final EnsembleId ID = new EnsembleId("streaming", "kafka");
     private static final String SINCE = "2026-11-27T10:00:00Z";

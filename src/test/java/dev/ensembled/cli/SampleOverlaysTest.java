@@ -1,8 +1,8 @@
 package dev.ensembled.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
+import dev.ensembled.Tools;
 import dev.ensembled.reconciler.Golden;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import dev.ensembled.reconciler.spec.read.SpecReader;
@@ -14,10 +14,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The recipe for Kustomize in a copy of the sample, with the real kubectl. */
+@Tag("integration")
 class SampleOverlaysTest {
     private static final String RENDER = ".kustomize/render";
     private static final String CHECK = RENDER + " --check";
@@ -27,9 +29,7 @@ class SampleOverlaysTest {
 
     @BeforeEach
     void copySample() throws Exception {
-        assumeThat(shell("command -v kubectl").code())
-                .as("kubectl is on the path")
-                .isZero();
+        Tools.requireProgram("kubectl", "it from https://kubernetes.io or conda-forge (kubernetes-client)");
         succeeds("cp -R '" + Golden.projectRoot().resolve("config-repo-sample") + "/.' .");
     }
 

@@ -1,10 +1,10 @@
 package dev.ensembled.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ensembled.Tools;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.ServerSocket;
@@ -20,10 +20,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real Prometheus, with the alerts that we ship, scrapes the packaged daemon. */
+@Tag("integration")
 class AlertIT {
     private static final String FILE = "ensembles/production/zookeeper.yaml";
     private static final String OPTION = "\n    options: [\"-XX:MaxTenuringThreshold=99\"]";
@@ -52,9 +54,7 @@ class AlertIT {
 
     @Test
     void stalledRolloutFiresItsAlertUntilItIsReverted() throws Exception {
-        assumeThat(isInstalled())
-                .as("prometheus is not on the path: install Debian's package prometheus to run this test")
-                .isTrue();
+        Tools.requireProgram("prometheus", "Debian's package prometheus");
         daemon = LocalDaemon.start(dir);
         daemon.awaitWell("zookeeper/production", "zookeeper/dev");
         startPrometheus();
@@ -76,19 +76,6 @@ class AlertIT {
         daemon.push(FILE, text -> text.replace(OPTION, ""));
         daemon.awaitWell("zookeeper/production");
         LocalDaemon.eventually("the alert ends", () -> alerts().isEmpty());
-    }
-
-    private static boolean isInstalled() throws InterruptedException {
-        try {
-            return new ProcessBuilder("prometheus", "--version")
-                            .redirectErrorStream(true)
-                            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                            .start()
-                            .waitFor()
-                    == 0;
-        } catch (IOException e) {
-            return false;
-        }
     }
 
     /** With the shipped rules; only the time for which an alert must last is shorter. */

@@ -50,6 +50,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 @QuarkusTest
 @TestProfile(CrowdQuarkusTest.Profile.class)
+@Tag("integration")
 class CrowdQuarkusTest {
     private static final Crowd CROWD = new Crowd();
     private static final int BAD_FILES = 1_000;

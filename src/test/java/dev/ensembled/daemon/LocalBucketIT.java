@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The packaged daemon with a bucket of a real server. */
 @Tag("long")
+@Tag("integration")
 class LocalBucketIT {
     @TempDir
     Path dir;

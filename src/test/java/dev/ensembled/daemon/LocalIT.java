@@ -25,13 +25,15 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * {@code ensembled local} as a person uses it: the packaged daemon, real servers, and pushes by git. All methods share one
- * daemon, and leave its ensembles settled.
+ * daemon, and leave its ensembles settled. This is the one path with real servers that a plain {@code mvn verify} takes.
  */
+@Tag("smoke")
 class LocalIT {
     private static final String FILE = "ensembles/production/zookeeper.yaml";
 

@@ -2,8 +2,8 @@ package dev.ensembled.daemon;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
+import dev.ensembled.Tools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The archives of a release, unpacked where there is neither a source tree nor Maven. */
+@Tag("integration")
 class LocalPackageIT {
     private static final Path ROOT = Path.of(System.getProperty("ensembled.root"));
 
@@ -54,9 +55,9 @@ class LocalPackageIT {
     }
 
     private void unpackAndRun(List<String> packaging, Map<String, String> java) throws Exception {
-        assumeThat(run(List.of("tar", "--version"), System.getenv()))
-                .as("releases are packaged with GNU tar")
-                .contains("GNU tar");
+        Tools.require(
+                run(List.of("tar", "--version"), System.getenv()).contains("GNU tar"),
+                "releases are packaged with GNU tar: install it as tar");
         String archive = run(packaging, System.getenv()).lines().reduce("", (first, last) -> last);
         Path place = Files.createDirectory(dir.resolve("a place"));
         run(List.of("tar", "-xzf", ROOT.resolve(archive).toString(), "-C", place.toString()), System.getenv());

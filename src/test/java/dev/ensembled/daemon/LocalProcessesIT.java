@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The processes of {@code ensembled local}: killed, interrupted, started again, and more or fewer of them. */
 @Tag("long")
+@Tag("integration")
 class LocalProcessesIT {
     private static final String FILE = "ensembles/production/zookeeper.yaml";
 

@@ -18,10 +18,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What ends the servers of an ensemble, with a real server. */
+@Tag("integration")
 class LocalRuntimeTest {
     private static final EnsembleId ID = new EnsembleId("streaming", "kafka");
     private static final SourceStatus SOURCE = new SourceStatus("abc", "kafka.yaml", "Synced", null);

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What happens around {@code ensembled local} while it runs one server: to its terminal, its Java and its connections. */
+@Tag("integration")
 class LocalSurroundingsIT {
     private static final Path JAVA_HOME = Path.of(System.getProperty("java.home"));
     private static final String SPEC =

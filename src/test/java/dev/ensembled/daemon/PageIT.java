@@ -1,7 +1,6 @@
 package dev.ensembled.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.deque.html.axecore.playwright.AxeBuilder;
 import com.deque.html.axecore.results.CheckedNode;
@@ -12,11 +11,11 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.options.ColorScheme;
 import dev.ensembled.Ensembled;
+import dev.ensembled.Tools;
 import dev.ensembled.local.access.LocalToken;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -32,11 +31,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The pages in Debian's Chromium, while the packaged daemon rolls out a push to real servers. */
+@Tag("integration")
 class PageIT {
     private static final String FILE = "ensembles/production/zookeeper.yaml";
     private static final String ENSEMBLE = "ensembles/zookeeper/production";
     private static final String AWAY = "away";
-    private static final Path CHROMIUM = Path.of(System.getProperty("ensembled.chromium", "/usr/bin/chromium"));
     private static final Path SCREENSHOTS = Path.of(System.getProperty("ensembled.root", ".."), "target/screenshots");
     private static final int WIDTH = 1180;
     private static final int HEIGHT = 760;
@@ -194,9 +193,7 @@ class PageIT {
     }
 
     private void start() throws Exception {
-        assumeThat(Files.isExecutable(CHROMIUM))
-                .as("there is no " + CHROMIUM + ": install Debian's package chromium to run this test")
-                .isTrue();
+        Path chromium = Tools.requireChromium();
         daemon = LocalDaemon.start(dir);
         daemon.awaitWell("zookeeper/production", "zookeeper/dev");
         playwright = Playwright.create(
@@ -204,7 +201,7 @@ class PageIT {
         browser = playwright
                 .chromium()
                 .launch(new BrowserType.LaunchOptions()
-                        .setExecutablePath(CHROMIUM)
+                        .setExecutablePath(chromium)
                         .setArgs(List.of("--no-sandbox", "--disable-gpu")));
     }
 

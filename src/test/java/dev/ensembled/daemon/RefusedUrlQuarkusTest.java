@@ -15,11 +15,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The whole daemon with a token in an unexpected part of the repository's URL. */
 @QuarkusTest
 @TestProfile(RefusedUrlQuarkusTest.Profile.class)
+@Tag("integration")
 class RefusedUrlQuarkusTest {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

@@ -40,11 +40,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A replica over HTTP: it follows, then it leads, and then its platform gets into trouble. Its Git repository does not exist. */
 @QuarkusTest
 @TestProfile(ReplicaQuarkusTest.Profile.class)
+@Tag("integration")
 class ReplicaQuarkusTest {
     private static final EnsembleId KAFKA = new EnsembleId("test", "kafka");
     private static final Election ELECTION = new Election();

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.jboss.logging.Logger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
  */
 @QuarkusTest
 @TestProfile(SecretsStayInsideQuarkusTest.Profile.class)
+@Tag("integration")
 class SecretsStayInsideQuarkusTest {
     private static final String SEED = "glpat-S33D/of+secrets";
     private static final List<String> FORMS = List.of(

@@ -18,11 +18,13 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.stream.StreamSupport;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The whole daemon with a source in the environment and another one in a file. */
 @QuarkusTest
 @TestProfile(LaptopProfile.class)
+@Tag("integration")
 class SeveralSourcesQuarkusTest {
     private static final String TOKEN = LaptopProfile.WEBHOOK_SECRET;
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -3,6 +3,7 @@ package dev.ensembled.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.ensembled.Tools;
 import dev.ensembled.e2e.harness.ClickHouseServer;
 import dev.ensembled.e2e.harness.Ensemble;
 import dev.ensembled.e2e.harness.EnsembleFile;
@@ -15,16 +16,12 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A replicated table of two ClickHouse servers that are configured as docs/clients.md says. */
 @Tag("long")
-@EnabledIf(
-        value = "dev.ensembled.e2e.harness.ClickHouseServer#isInstalled",
-        disabledReason = "clickhouse-server is not on the path: .ci/run -De2e.all installs Debian's")
 class ClickHouseIT {
     private static final String TABLE =
             "CREATE TABLE numbers (n UInt32) ENGINE = ReplicatedMergeTree('/tables/numbers', '%s') ORDER BY n";
@@ -35,6 +32,7 @@ class ClickHouseIT {
     @Test
     void bothReplicasGetEachRowOnceThroughARollingRestartAndAScaleUp(
             @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
+        Tools.requireProgram("clickhouse-server", "Debian's package clickhouse-server");
         Recipe recipe = Recipe.of("ClickHouse");
         EnsembleFile file = recipe.file(STAGE).with("rollout: {settle: 2s}");
         Ensemble ensemble = STAGE.createWithMovedLeader(file);

@@ -1,9 +1,9 @@
 package dev.ensembled.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.ensembled.Tools;
 import dev.ensembled.e2e.harness.ApiLink.Eviction;
 import dev.ensembled.e2e.harness.ApiProxy;
 import dev.ensembled.e2e.harness.DaemonProcess;
@@ -163,9 +163,7 @@ class StoppedLeaderIT {
     }
 
     private void clockOfTheLeaderIsSet(Duration difference) {
-        assumeThat(DaemonProcess.clockCanBeSet())
-                .as("Debian's package libfaketime is not installed")
-                .isTrue();
+        Tools.require(DaemonProcess.clockCanBeSet(), "libfaketime is missing: install Debian's package libfaketime");
         int transitions = replicas.transitions();
         String commit = push();
         STAGE.awaitTakedown(ensemble, start);

@@ -34,10 +34,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Pull requests in a real repository; the forge is a list of them that records what is written. */
+@Tag("integration")
 class PullRequestPlansTest {
     @TempDir
     Path dir;

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs each fuzz target with the inputs in test/resources, and with what random changes make of them (docs/testing.md). */
+@Tag("integration")
 class FuzzTargetsTest {
     private static final int CHANGES = 500;
     private static final int LARGEST_CHANGE = 32;

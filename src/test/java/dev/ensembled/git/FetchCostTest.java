@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * memory for docs/performance.md. A measurement, which runs only on request.
  */
 @EnabledIfSystemProperty(named = "fetch.cost", matches = "true")
+@Tag("integration")
 class FetchCostTest {
     private static final int FILES = 10_000;
     private static final int COMMITS = 2_000;

@@ -28,6 +28,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Fetches over HTTP and HTTPS from Git's own server, which misbehaves. */
 @Timeout(60)
+@Tag("integration")
 class GitOverHttpTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final Duration PLENTY = Duration.ofSeconds(30);

@@ -16,6 +16,7 @@ import java.util.List;
 import org.eclipse.jgit.util.FileUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A branch may not go back behind the last accepted commit, which is on record. */
 @Timeout(120)
+@Tag("integration")
 class HistoryTest {
     @TempDir
     Path directory;

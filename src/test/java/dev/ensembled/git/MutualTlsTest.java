@@ -19,12 +19,14 @@ import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Fetches from a server that requires a client certificate, with files that are mounted, rotated and damaged. */
 @Timeout(120)
+@Tag("integration")
 class MutualTlsTest {
     @TempDir
     Path directory;

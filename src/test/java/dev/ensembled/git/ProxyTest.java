@@ -14,12 +14,14 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Fetches over HTTPS through a proxy that requires credentials, from a server that requires others. */
 @Timeout(120)
+@Tag("integration")
 class ProxyTest {
     private static final String PROXY_SECRET = "proxy-s3cret";
     private static final String SERVER_SECRET = "server-s3cret";

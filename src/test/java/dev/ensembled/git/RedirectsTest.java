@@ -15,12 +15,14 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How a server that receives the credentials first can redirect them, between real servers. */
 @Timeout(60)
+@Tag("integration")
 class RedirectsTest {
     private static final String TOKEN = "t0ken-of-redirects";
 

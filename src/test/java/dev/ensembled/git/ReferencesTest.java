@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tags, ranges of versions and commits, in place and over HTTP. */
 @Timeout(60)
+@org.junit.jupiter.api.Tag("integration")
 class ReferencesTest {
     @TempDir
     Path directory;

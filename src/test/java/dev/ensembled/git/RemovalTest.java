@@ -58,6 +58,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * reader of specs and the store of the local platform.
  */
 @Timeout(60)
+@org.junit.jupiter.api.Tag("integration")
 class RemovalTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final EnsembleId KAFKA = new EnsembleId("prod", "kafka");

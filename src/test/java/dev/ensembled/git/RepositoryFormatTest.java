@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Real repositories that Git can read and ensembled cannot: the message of each names what cannot be read. */
+@Tag("integration")
 class RepositoryFormatTest {
     /** Not deleted at once: JGit still measures the file system there, on its own thread. */
     @TempDir(cleanup = CleanupMode.NEVER)

@@ -14,10 +14,12 @@ import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How much is transferred, from servers that allow filters and from servers that do not. */
+@Tag("integration")
 class ShallowFetchTest {
     private static final int LARGE = 5 * 1024 * 1024;
     private static final int PHOTO = 1024 * 1024;

@@ -27,12 +27,14 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** From a signed push to the store, with real repositories and keys; each file {@code NAME.yaml} has the voters of NAME. */
 @Timeout(120)
+@Tag("integration")
 class SignedCommitsTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 

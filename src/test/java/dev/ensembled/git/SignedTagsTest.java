@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tags of real repositories that are followed only with the signature of a trusted key. */
 @Timeout(120)
+@org.junit.jupiter.api.Tag("integration")
 class SignedTagsTest {
     @TempDir
     Path directory;

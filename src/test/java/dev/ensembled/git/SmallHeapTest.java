@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * out of memory. The files are large in the same proportion.
  */
 @Timeout(180)
+@Tag("integration")
 class SmallHeapTest {
     private static final String HEAP = "-Xmx48m";
     private static final int LARGE = 24 * 1024 * 1024;

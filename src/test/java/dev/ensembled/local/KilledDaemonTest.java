@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A daemon that is killed in its first seconds leaves no server that the next daemon does not find. */
 @Tag("long")
+@Tag("integration")
 class KilledDaemonTest {
     private static final Random RANDOM = new Random(26);
 

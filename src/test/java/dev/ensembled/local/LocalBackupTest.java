@@ -21,12 +21,14 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups of real servers, by the cycles of the daemon. */
 @Timeout(180)
+@Tag("integration")
 class LocalBackupTest {
     private static final EnsembleSpec SPEC = SpecBuilder.voters(3)
             .jvm("128Mi")

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Real servers whose log has the cause of their failure: the status names it, and its remedy heals without a loss. */
 @Tag("long")
 @Timeout(400)
+@Tag("integration")
 class LocalCausesTest {
     private static final String RAISED = "-Djute.maxbuffer=8388608";
 

@@ -18,12 +18,14 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Chroots on a real server, as a client sees them at the address that the status gives. */
 @Timeout(300)
+@Tag("integration")
 class LocalChrootsTest {
     @TempDir
     Path dir;

@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A real server with the settings that change the format of snapshots or transaction logs. */
 @Timeout(300)
+@Tag("integration")
 class LocalDataFormatsTest {
     private static final String NO_DIGEST = "digest.enabled=false";
     private static final String NO_SECTIONS = NO_DIGEST + " serializeLastProcessedZxid.enabled=false";

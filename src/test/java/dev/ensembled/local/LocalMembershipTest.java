@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Servers that join, leave and change their role while a client writes. */
 @Timeout(180)
+@Tag("integration")
 class LocalMembershipTest {
     @TempDir
     Path dir;

@@ -38,12 +38,14 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The local platform with real servers. Most tests share one running server, and leave it running. */
 @Timeout(180)
+@Tag("integration")
 class LocalPlatformTest {
     private static final Desired ONE = desired(1, 0, Map.of());
 

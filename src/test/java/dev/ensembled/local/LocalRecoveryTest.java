@@ -18,12 +18,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two of three real servers lose their disks, and there is no backup (docs/invariants.md, rule 17). */
 @Timeout(380)
+@Tag("integration")
 class LocalRecoveryTest {
     @TempDir
     Path dir;

@@ -10,12 +10,14 @@ import dev.ensembled.stub.RolloutBuilder;
 import dev.ensembled.stub.SpecBuilder;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A change that waits reaches no real server: docs/invariants.md, rule 14. */
 @Timeout(300)
+@Tag("integration")
 class LocalReleaseTest {
     @Test
     void serverThatIsKilledDuringAPauseComesBackAsItWas(@TempDir Path dir) throws Exception {

@@ -31,12 +31,14 @@ import org.apache.curator.framework.recipes.leader.LeaderLatch;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.framework.state.ConnectionState;
 import org.apache.curator.retry.RetryForever;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What applications see of a full restore (docs/invariants.md, rule 15). No session times out within a test. */
 @Timeout(300)
+@Tag("integration")
 class LocalRestoredSessionsTest {
     @TempDir
     Path dir;

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A real server is rolled back by the command, with a spec that keeps one backup only (docs/invariants.md, rule 16). */
 @Timeout(380)
+@Tag("integration")
 class LocalRollbackTest {
     @TempDir
     Path dir;

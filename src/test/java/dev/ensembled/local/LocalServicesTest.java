@@ -19,12 +19,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What servers have in a cluster is available on one machine too, or is refused with a reason. */
+@Tag("integration")
 class LocalServicesTest {
     private static final String JAAS =
             """

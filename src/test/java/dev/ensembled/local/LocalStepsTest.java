@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What needs a step of its own on Kubernetes is carried out with local servers too, or has no effect. Nothing blocks. */
 @Timeout(300)
+@Tag("integration")
 class LocalStepsTest {
     @TempDir
     Path dir;

@@ -20,12 +20,14 @@ import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryForever;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real server is stopped by its spec and started again, as the commands show it (docs/invariants.md, rule 18). */
 @Timeout(380)
+@Tag("integration")
 class LocalStopTest {
     @TempDir
     Path dir;

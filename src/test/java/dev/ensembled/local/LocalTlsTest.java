@@ -47,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** TLS and users on a laptop: the Secrets of a cluster are directories. */
 @Timeout(900)
+@Tag("integration")
 class LocalTlsTest {
     private static final TlsSpec CLIENTS = new TlsSpec(null, new ClientTls(null, Authentication.Want, null));
     private static final TestAuthority AUTHORITY = new TestAuthority("first");

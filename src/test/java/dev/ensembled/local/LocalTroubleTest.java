@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Failures of real servers that serve, or did, and how they are reported. */
 @Tag("long")
 @Timeout(300)
+@Tag("integration")
 class LocalTroubleTest {
     private static final Map<String, String> REFUSING = Map.of(
             "authProvider.1",

@@ -10,12 +10,14 @@ import dev.ensembled.stub.RolloutBuilder;
 import dev.ensembled.stub.SpecBuilder;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Local servers run the version of ZooKeeper that the spec names. */
 @Timeout(300)
+@Tag("integration")
 class LocalVersionsTest {
     @Test
     void serverOfTheEarlierVersionIsUpgraded(@TempDir Path dir) throws Exception {

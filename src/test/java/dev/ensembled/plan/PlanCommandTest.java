@@ -29,12 +29,14 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The command {@code plan} in a clone, with a daemon that has accepted ensembles and observes no servers. */
+@Tag("integration")
 class PlanCommandTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Plans compared with what happens to real servers; the simulation compares them with what happens to its model. */
 @Tag("long")
 @Timeout(180)
+@Tag("integration")
 class RealPlanTest {
     private static final SpecReader SPECS = PlannerTest.SPECS;
 

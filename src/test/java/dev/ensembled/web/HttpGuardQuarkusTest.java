@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What a browser, another machine and an attacker's page get from the whole daemon. */
 @QuarkusTest
 @TestProfile(LaptopProfile.class)
+@Tag("integration")
 class HttpGuardQuarkusTest {
     @ConfigProperty(name = "quarkus.http.test-port")
     int port;

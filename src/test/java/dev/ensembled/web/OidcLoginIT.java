@@ -1,12 +1,12 @@
 package dev.ensembled.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
+import dev.ensembled.Tools;
 import dev.ensembled.e2e.harness.TestCluster;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -17,7 +17,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The packaged daemon, Debian's Chromium and an OpenID provider whose tokens the API server accepts. */
 @Tag("cluster")
 class OidcLoginIT {
-    private static final Path CHROMIUM = Path.of(System.getProperty("ensembled.chromium", "/usr/bin/chromium"));
 
     private final KubernetesClient admin = TestCluster.connect();
     private final String namespace = "it-" + UUID.randomUUID().toString().substring(0, 8);
@@ -108,16 +106,14 @@ class OidcLoginIT {
 
     @Test
     void personIsKnownByTheNameThatTheApiServerUses() throws Exception {
-        assumeThat(Files.isExecutable(CHROMIUM))
-                .as("there is no " + CHROMIUM + ": install Debian's package chromium to run this test")
-                .isTrue();
+        Path chromium = Tools.requireChromium();
         try (OpenIdProvider provider = new OpenIdProvider(admin, namespace, providerPort);
                 Playwright playwright = Playwright.create(
                         new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")))) {
             Page page = playwright
                     .chromium()
                     .launch(new BrowserType.LaunchOptions()
-                            .setExecutablePath(CHROMIUM)
+                            .setExecutablePath(chromium)
                             .setArgs(List.of("--no-sandbox", "--disable-gpu")))
                     .newPage();
             page.navigate("http://127.0.0.1:" + port + "/sources");

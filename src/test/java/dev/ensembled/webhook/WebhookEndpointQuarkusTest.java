@@ -19,11 +19,13 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The whole daemon with a port for webhooks, beside the one for the page and health. */
 @QuarkusTest
 @TestProfile(LaptopProfile.class)
+@Tag("integration")
 class WebhookEndpointQuarkusTest {
     private static final String SECRET = LaptopProfile.WEBHOOK_SECRET;
     private static final HttpClient HTTP =

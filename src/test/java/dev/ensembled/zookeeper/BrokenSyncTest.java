@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 @Timeout(120)
+@Tag("integration")
 class BrokenSyncTest {
     private static final Membership THREE = Membership.ofMajority(0, Set.of(1, 2, 3), Set.of());
     private static final String STALE = "zk_peer_state\tleading - broadcast - diff\n";

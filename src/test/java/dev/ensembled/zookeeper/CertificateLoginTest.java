@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients with certificates at the TLS port of a real server, configured as by {@code spec.tls.client}. */
 @Timeout(180)
+@Tag("integration")
 class CertificateLoginTest {
     private static final EnsembleId ID = new EnsembleId("streaming", "kafka");
     private static final TestAuthority AUTHORITY = new TestAuthority("clients");

@@ -16,10 +16,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** With ensembled's zoo.cfg, a new leader does not wait for {@code initLimit} after the only other voter has given up on it. */
+@Tag("integration")
 class LateLeaderTest {
 
     private static final String LOOPBACK = "127.0.0.1";

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * see the same members as before, and keep following.
  */
 @Timeout(180)
+@Tag("integration")
 class NonCommittingLeaderTest {
     private static final Membership THREE = Membership.ofMajority(0, Set.of(1, 2, 3), Set.of());
     private static final EnsembleId ID = new EnsembleId("streaming", "kafka");

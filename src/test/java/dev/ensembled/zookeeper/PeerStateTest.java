@@ -20,6 +20,7 @@ import org.apache.zookeeper.server.quorum.QuorumPeer.SyncMode;
 import org.apache.zookeeper.server.quorum.QuorumPeer.ZabState;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Every combination of server state, ZAB state and sync mode in the classes of ZooKeeper 3.9 and 3.8, as a real
  * QuorumPeer of each prints it; and how the probe and {@code ready.sh} interpret it.
  */
+@Tag("integration")
 class PeerStateTest {
     private static final String SILENT = "This ZooKeeper instance is not currently serving requests\n";
 

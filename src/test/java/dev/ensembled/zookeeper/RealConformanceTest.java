@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Real servers do what the table says; ModelConformanceTest holds the model of the simulation against the same table. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Tag("integration")
 class RealConformanceTest {
     @TempDir
     Path dir;

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Answers of real servers to reconfigurations; {@link RealConformanceTest} has what the servers do after them. */
 @Timeout(180)
+@Tag("integration")
 class ReconfigurerTest {
     private static final Membership THREE = Membership.ofMajority(0, Set.of(1, 2, 3), Set.of());
 

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The sanity test and reconfigurations on real servers that serve only clients with a login. */
 @Timeout(180)
+@Tag("integration")
 class RequiredLoginTest {
     private static final EnsembleId ID = new EnsembleId("streaming", "kafka");
     private static final String ZNODE = "/ensembled/sanity/streaming.kafka";

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The sanity test and the probe on real servers whose users and limits allow clients little. */
 @Timeout(180)
+@Tag("integration")
 class SanityTestUnderRulesTest {
     private static final EnsembleId ID = new EnsembleId("streaming", "kafka");
     private static final Duration PATIENCE = Duration.ofMinutes(1);

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Snapshots by the AdminServer of a real server, with the certificate that servers have for each other. */
 @Timeout(180)
+@Tag("integration")
 class SecureSnapshotTest {
     private static final TestAuthority AUTHORITY = new TestAuthority("servers");
     private static final SnapshotRequest REQUEST = new SnapshotRequest(Duration.ofMinutes(1), Duration.ofMinutes(1));

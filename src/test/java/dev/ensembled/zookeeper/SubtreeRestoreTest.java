@@ -64,12 +64,14 @@ import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A part of a snapshot that a real server wrote, compared with a real server and brought back there. */
 @Timeout(180)
+@Tag("integration")
 class SubtreeRestoreTest {
     private static final Membership ONE = Membership.ofMajority(0, Set.of(1), Set.of());
     private static final List<ACL> OF_A_TEAM =

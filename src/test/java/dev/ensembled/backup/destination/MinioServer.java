@@ -1,9 +1,9 @@
 package dev.ensembled.backup.destination;
 
-import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.ensembled.FreePorts;
+import dev.ensembled.Tools;
 import dev.ensembled.backup.destination.S3Destination.Bucket;
 import dev.ensembled.common.http.HttpClients;
 import dev.ensembled.common.http.HttpFiles;
@@ -39,9 +39,7 @@ public final class MinioServer implements AutoCloseable {
 
     /** Starts a server at an address of this machine. */
     public MinioServer(Path directory, String address) throws IOException, GeneralSecurityException {
-        assumeThat(isInstalled())
-                .as("minio is not on the path: install it from https://min.io or conda-forge (minio-server)")
-                .isTrue();
+        Tools.requireProgram("minio", "it from https://min.io or conda-forge (minio-server)");
         this.directory = directory;
         this.address = address;
         this.port = FreePorts.consecutive(2, address);
@@ -80,17 +78,6 @@ public final class MinioServer implements AutoCloseable {
                         "off"));
         process = minio.start();
         await("MinIO listens").atMost(Duration.ofMinutes(1)).until(this::listens);
-    }
-
-    private static boolean isInstalled() {
-        try {
-            return new ProcessBuilder("minio", "--version").start().waitFor() == 0;
-        } catch (IOException e) {
-            return false;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
     }
 
     private boolean listens() {

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import software.amazon.awssdk.services.s3.model.ObjectLockRetentionMode;
 
 /** With a real server. */
 @Timeout(120)
+@Tag("integration")
 class S3DestinationTest implements DestinationContract {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 

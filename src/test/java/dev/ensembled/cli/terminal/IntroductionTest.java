@@ -9,9 +9,11 @@ import dev.ensembled.reconciler.Golden;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("integration")
 class IntroductionTest {
     private static final Map<String, String> PERSON = Map.of(
             "GIT_AUTHOR_NAME", "ann",

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** A ClickHouse server on this machine. */
 public final class ClickHouseServer implements AutoCloseable {
@@ -58,11 +57,6 @@ public final class ClickHouseServer implements AutoCloseable {
             process.close();
             throw e;
         }
-    }
-
-    public static boolean isInstalled() {
-        return Stream.of(System.getenv("PATH").split(":", -1))
-                .anyMatch(directory -> Files.isExecutable(Path.of(directory, PROGRAM)));
     }
 
     public String query(String sql) throws IOException, InterruptedException {

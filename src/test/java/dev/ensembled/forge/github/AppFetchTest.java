@@ -22,12 +22,14 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A fetch over HTTPS from Git's own server, with the token of a GitHub App. */
 @Timeout(60)
+@Tag("integration")
 class AppFetchTest {
     private TestApp app;
     private FakeInstallation installation;

@@ -15,10 +15,12 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.stream.Stream;
 import java.util.zip.DeflaterOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Packs that Git made and hostile packs, before they are parsed. */
+@Tag("integration")
 class PackScanTest {
     private static final long ANY = Long.MAX_VALUE;
     private static final PackLimits NONE = new PackLimits(ANY, Integer.MAX_VALUE, ANY, ANY);

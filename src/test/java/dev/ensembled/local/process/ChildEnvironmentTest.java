@@ -6,9 +6,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which environment variables of the daemon a server gets, and which options. */
+@Tag("integration")
 class ChildEnvironmentTest {
     private static final ServerCommand COMMAND = new ServerCommand(ServerClassPath.find());
 

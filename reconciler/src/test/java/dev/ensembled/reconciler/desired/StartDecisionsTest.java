@@ -11,11 +11,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
 /** The decision table of a start, checked with the real script. */
+@Tag("integration")
 class StartDecisionsTest extends StartScriptFixture {
     private static final String SEED = "data/ensembled/zoo.cfg.dynamic";
     private static final String SNAPSHOT = "version-2/snapshot.0";

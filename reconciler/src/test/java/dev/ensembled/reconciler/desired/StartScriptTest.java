@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * What the script does with a disk, a permit and a server, step by step; {@link StartDecisionsTest} covers every
  * decision.
  */
+@Tag("integration")
 class StartScriptTest extends StartScriptFixture {
     private static final String ZEROS = "\0".repeat(100_000);
 
