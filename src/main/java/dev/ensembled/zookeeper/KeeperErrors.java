@@ -10,10 +10,10 @@ final class KeeperErrors {
     private static final Set<Code> NO_ANSWER =
             EnumSet.of(Code.CONNECTIONLOSS, Code.OPERATIONTIMEOUT, Code.REQUESTTIMEOUT, Code.SESSIONEXPIRED);
 
-    /** For a server that grants no session: it reports no reason to its clients. */
+    /** For a server that grants no session. It reports no reason to its clients, so this can only be a guess. */
     static final String NO_SESSION =
-            "; if this persists, the server is overloaded, or a limit is reached: maxClientCnxns (for one client address),"
-                    + " maxCnxns (for all clients), connectionMaxTokens or jute.maxbuffer. See the server's log";
+            "; a new session is a write that a quorum must sync to disk, so a slow disk or an overloaded server may be"
+                    + " the cause. If the server rejected the session, its log says why";
 
     private KeeperErrors() {}
 
@@ -37,12 +37,11 @@ final class KeeperErrors {
                 ". The server serves only clients with a login, and does not accept that of ensembled: set"
                         + " spec.credentials.users to true, and if it is true already, restart the server, so that it reads the"
                         + " current password";
-            case QUOTAEXCEEDED ->
-                ". A quota covers this znode: increase or delete it, or remove enforceQuota from spec.config";
+            case QUOTAEXCEEDED -> ". A quota covers this znode: increase or delete it";
             case NOCHILDRENFOREPHEMERALS -> ". Its parent is an ephemeral znode, which cannot have children";
             case THROTTLEDOP -> ". The server throttles requests: check the request limits in spec.config";
             case CONNECTIONLOSS ->
-                ". The server closed the connection: see its log for the reason, for example a jute.maxbuffer that is too small";
+                ". The connection was lost, perhaps in an election or because jute.maxbuffer is too small: see the server's log";
             default -> "";
         };
     }

@@ -205,7 +205,7 @@ class SanityTestUnderRulesTest {
                             .writeAndReadBack(ID, servers.address(1), servers.address(1)))
                     .isInstanceOfSatisfying(Outcome.SanityTestFailed.class, unproven -> {
                         assertThat(unproven.refused()).isFalse();
-                        assertThat(unproven.reason()).contains("session not established", "maxClientCnxns", "maxCnxns");
+                        assertThat(unproven.reason()).contains("session not established", "its log says why");
                     });
         } finally {
             for (Socket client : sockets) {

@@ -151,7 +151,7 @@ public class EnsembleChecks implements HealthCheck, HealthContentFilter {
             response.withData("source", SafeText.of(source.state() + ": " + source.message()));
         }
         if (result.stalled()) {
-            response.withData("do", "follow the message: repair the cause, or push a fix or a revert");
+            response.withData("do", "follow the advice in the message");
         } else {
             result.decision()
                     .closedGate()

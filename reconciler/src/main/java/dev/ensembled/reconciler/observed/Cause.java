@@ -36,7 +36,7 @@ public enum Cause {
     RECORD_TOO_LARGE(
             "Unreasonable length = ([1-4]?[0-9]{1,8})\\b",
             "A znode or a transaction is larger than jute.maxbuffer allows",
-            "revert the change that lowered the limit, or set -Djute.maxbuffer=%s or more in spec.jvm.options and"
+            "set -Djute.maxbuffer=%s or more in spec.jvm.options and"
                     + " push. If digest.enabled was changed, set it and serializeLastProcessedZxid.enabled to false"
                     + " instead. No data is lost"),
 

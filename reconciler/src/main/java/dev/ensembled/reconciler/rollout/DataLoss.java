@@ -195,8 +195,8 @@ final class DataLoss {
                                 + " or their content from a backup; no member is restarted until then"
                                 + (known.isPresent()
                                         ? ""
-                                        : ". The status is lost too, so the membership is unknown: if the last"
-                                                + " change keeps the members that still have data from serving, revert it first")
+                                        : ". The status is lost too, so the membership is unknown: if the"
+                                                + " spec keeps the members that still have data from serving, correct it first")
                                 + digestHint(lost) + restoredHint(situation, lost)
                                 + advice.fromSurvivor()
                                 + advice.fromBackup(backup -> Requests.command(

@@ -93,9 +93,17 @@ public final class FailingSanityTest {
         return suspects(situation, failed)
                 .findFirst()
                 .flatMap(suspect -> closedGate(situation, suspect).map(gate -> describeHeld(suspect, gate)))
-                .orElse("No other member is restarted until the test passes. Repair the cause of the error, or push a"
-                        + " fix or a revert; members that were restarted for the last change are then restarted"
-                        + " first");
+                .orElseGet(() -> revertMayHelp(situation, failed)
+                        ? "No other member is restarted until the test passes. Repair the cause of the error, or push a"
+                                + " fix or a revert; members that were restarted for the last change are then restarted"
+                                + " first"
+                        : "Repair the cause of the error; the servers' logs may name it. The test is retried, and members"
+                                + " on a tested revision are not restarted until it passes");
+    }
+
+    private static boolean revertMayHelp(Situation situation, FailedSanityTest failed) {
+        return !clearsEveryRevision(situation, failed)
+                && situation.counted().stream().anyMatch(situation::revertMayHelp);
     }
 
     private static String describeHeld(OutdatedMember suspect, Decision gate) {

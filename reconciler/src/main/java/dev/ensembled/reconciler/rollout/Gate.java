@@ -72,10 +72,7 @@ public enum Gate {
             PEOPLE,
             "the member has that data again, or you have accepted the loss.",
             "restart no server, and recover the newer data. If no copy of it exists, accept the loss with the command in the reason."),
-    SANITY_TEST(
-            SERVERS,
-            "the test has passed.",
-            "if it stalls: correct the error that the reason names. If a push caused it, push a fix or a revert."),
+    SANITY_TEST(SERVERS, "the test has passed.", "if it stalls: correct the error that the reason names."),
     SETTLE(SERVERS, "that time has passed.", ""),
     // A member that does not come back
     MEMBER_UNSCHEDULABLE(
@@ -87,18 +84,17 @@ public enum Gate {
     MEMBER_VOLUME(
             PEOPLE,
             "",
-            "the pod's events are in the reason; repair the storage, or push a revert. If the volume is gone for good, run the command in the reason."),
+            "the pod's events are in the reason; repair the storage. If the volume is gone for good, run the command in the reason."),
     MEMBER_VOLUME_OWNER(
             PEOPLE, "", "change the volume's owner on the storage system, or push the init container in the reason."),
-    MEMBER_NOT_STARTING(PEOPLE, "", "the reason has the error from Kubernetes; fix it, or push a revert."),
-    MEMBER_CRASHING(PEOPLE, "", "the errors in its last output are in the reason; push a fix or a revert."),
+    MEMBER_NOT_STARTING(PEOPLE, "", "the reason has the error from Kubernetes; fix it."),
+    MEMBER_CRASHING(PEOPLE, "", "the errors in its last output are in the reason; follow its advice."),
     MEMBER_OUT_OF_MEMORY(
             PEOPLE,
             "",
             "if the heap is full (OutOfMemory): raise spec.jvm.heap and push; members that crashed get it "
                     + "first, without waiting for the others."),
-    MEMBER_MAX_BUFFER(
-            PEOPLE, "", "push a revert, or the larger -Djute.maxbuffer that the reason names, in spec.jvm.options."),
+    MEMBER_MAX_BUFFER(PEOPLE, "", "push the larger -Djute.maxbuffer that the reason names, in spec.jvm.options."),
     MEMBER_LOG_ZEROS(
             PEOPLE,
             "",
@@ -112,8 +108,7 @@ public enum Gate {
     MEMBER_MISSING(
             PEOPLE,
             "",
-            "the message from the StatefulSet's events is in the reason; push a revert, or remove the "
-                    + "restriction."),
+            "the message from the StatefulSet's events is in the reason; remove the restriction, or push a spec that meets it."),
     MEMBER_DATA(
             PEOPLE,
             "",

@@ -136,11 +136,13 @@ record LostVolumes(Situation situation, Member member, Instance instance) {
     private String repair() {
         if (isUnmounted()) {
             return "Repair the volume on node " + instance.location().orElse("")
-                    + (situation.isTested(instance.revision()) ? ". " : ", or revert the push that added it. ");
+                    + (situation.revertMayHelp(member) ? ", or revert the push that added it. " : ". ");
         }
         return isNodeDeleted()
                 ? ""
-                : "Its volume binds it to a node or zone: uncordon or repair that node, or push a fix or a revert if the pod no longer fits there. ";
+                : "Its volume binds it to a node or zone: uncordon or repair that node, or push a fix"
+                        + (situation.revertMayHelp(member) ? " or a revert" : "")
+                        + " if the pod no longer fits there. ";
     }
 
     /** Returns the command after which these pods come back with new PVCs. */

@@ -10,8 +10,11 @@ import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.observed.ObjectState;
 import dev.ensembled.reconciler.observed.Observed;
+import dev.ensembled.reconciler.observed.Revision;
 import dev.ensembled.reconciler.observed.Server;
 import dev.ensembled.reconciler.plan.Plan;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import dev.ensembled.reconciler.spec.model.Zxid;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashSet;
@@ -138,6 +141,25 @@ public record Situation(
     /** Whether this is the last revision at which the whole ensemble passed the sanity test. */
     boolean isTested(String revision) {
         return revision.equals(observed.status().memory().sanityTestedRevision());
+    }
+
+    /**
+     * Whether a revert may heal this member: its revision is untested, and there is a tested one to return to. After a start or a restore, and
+     * until the next sanity test passes, all servers have begun anew without a push.
+     */
+    boolean revertMayHelp(Member member) {
+        EnsembleStatus status = observed.status();
+        long version = Zxid.parse(status.configVersion());
+        // Only a bootstrap and a restore give the membership a version that belongs to no transaction.
+        boolean restored = version != 0 && (int) version == 0 && !proof().hasConfigVersion(version);
+        return status.sanityTested() != null
+                && status.memory().sanityTestedRevision() != null
+                && !restored
+                && member.instance()
+                        .map(Instance::revision)
+                        .or(() -> observed.target().map(Revision::id))
+                        .filter(revision -> !isTested(revision))
+                        .isPresent();
     }
 
     /** What pauses the rollout, as a clause; empty if it is not paused. */

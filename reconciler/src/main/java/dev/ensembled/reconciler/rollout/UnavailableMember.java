@@ -116,8 +116,12 @@ final class UnavailableMember {
                 .flatMap(Instance::diagnosis);
     }
 
-    private static String explain(Diagnosis found) {
-        return found.cause().explanation() + ": " + found.remedy();
+    private String explain(Diagnosis found) {
+        boolean mayBeTheSpec = found.cause() == Cause.RECORD_TOO_LARGE || found.cause() == Cause.DISK_INACCESSIBLE;
+        return found.cause().explanation() + ": " + found.remedy()
+                + (mayBeTheSpec && situation.revertMayHelp(member)
+                        ? ". If the last push caused this, push a revert"
+                        : "");
     }
 
     /** The gate for a cause that time does not remove, so that the ensemble stalls without waiting for the deadline. */
@@ -335,14 +339,15 @@ final class UnavailableMember {
 
     private Optional<String> adviceForNode() {
         return member.instance()
-                .filter(instance -> instance.phase() == Phase.UNKNOWN || instance.phase() == Phase.TERMINATING)
+                .filter(instance -> instance.phase() == Phase.UNKNOWN)
                 .flatMap(Instance::location)
                 .map(UnavailableMember::adviceForDeadNode)
                 .or(() -> lostVolumes().filter(lost -> !isOutdated()).flatMap(LostVolumes::advice));
     }
 
     private static String adviceForDeadNode(String node) {
-        return "Repair node " + node + ". If it is dead, first confirm that the machine is off; then release its pods"
+        return "Node " + node
+                + " may be down or unreachable: check it, and repair it. If it is dead, first confirm that the machine is off; then release its pods"
                 + " and volumes: kubectl taint node " + node
                 + " node.kubernetes.io/out-of-service=nodeshutdown:NoExecute. If it never comes back, also: kubectl"
                 + " delete node " + node + LostVolumes.DOCS + ". A push does not help";
@@ -376,20 +381,26 @@ final class UnavailableMember {
         if (heldByPause) {
             return "Outdated members are not replaced while " + pause.get() + ": end the pause, or repair the cause";
         }
+        if (isTerminating()) {
+            return member.instance().flatMap(Instance::location).isPresent()
+                    ? "Its pod is still within its termination grace period, after which Kubernetes kills it: wait"
+                            + " for that. A push does not help"
+                    : "Its process does not end: end it by hand. A push does not help";
+        }
         if (member.isUnknown()) {
             return "Repair the cause; the rollout continues when the member can be read. A push does not help: a"
                     + " member that may be serving is not replaced";
-        }
-        if (isTerminating()) {
-            return "Its process does not end: end it by hand. A push does not help";
         }
         Optional<Diagnosis> disk = diagnosis()
                 .filter(found -> found.cause() == Cause.DISK_FULL || found.cause() == Cause.DISK_INACCESSIBLE);
         if (disk.isPresent()) {
             return explain(disk.get());
         }
+        if (situation.revertMayHelp(member)) {
+            return "Push a fix or a revert, or repair the cause";
+        }
         return situation.isBootstrapped()
-                ? "Push a fix or a revert, or repair the cause"
+                ? adviceWithoutAPush()
                 : "The ensemble is being bootstrapped (voters: "
                         + Bootstrap.bootstrapMembership(
                                         situation.desired(),
@@ -397,5 +408,13 @@ final class UnavailableMember {
                                 .voters()
                                 .size()
                         + "); another number of voters takes effect after that. Push a fix, or repair the cause";
+    }
+
+    private String adviceWithoutAPush() {
+        return member.instance()
+                        .filter(instance -> situation.isTested(instance.revision()))
+                        .isPresent()
+                ? "Its revision has worked before: repair the cause, or push a fix"
+                : "Repair the cause, or push a fix";
     }
 }

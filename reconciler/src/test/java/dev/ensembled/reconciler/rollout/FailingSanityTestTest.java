@@ -243,7 +243,7 @@ class FailingSanityTestTest {
         assertThat(FailingSanityTest.decision(scene.desired(), scene.observed(), failed, "NOAUTH", later))
                 .isInstanceOfSatisfying(Decision.Stalled.class, stalled -> {
                     assertThat(stalled.gate()).hasToString("sanity-test");
-                    assertThat(stalled.reason()).contains("through member 3: NOAUTH", "push a fix or a revert");
+                    assertThat(stalled.reason()).contains("through member 3: NOAUTH", "Repair the cause");
                 });
     }
 

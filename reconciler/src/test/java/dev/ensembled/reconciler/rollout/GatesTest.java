@@ -110,7 +110,7 @@ class GatesTest {
                                 .pending(Problem.IMAGE, "ErrImagePull")
                                 .readySince(tooLongAgo)
                                 .scene(),
-                        "ErrImagePull. Not back within the progress deadline (300s). Push a fix or a revert"),
+                        "ErrImagePull. Not back within the progress deadline (300s). Repair the cause, or push a fix"),
                 Arguments.of(
                         Gate.MEMBER_UNSCHEDULABLE,
                         roll().member(2)
