@@ -7,11 +7,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** How the start script treats volumes that are small, fill up, or cannot be written. */
+@Tag("integration")
 class StartScriptVolumesTest extends StartScriptFixture {
     private static final String COMPLETE = "tree\0\0\0\1/";
 
