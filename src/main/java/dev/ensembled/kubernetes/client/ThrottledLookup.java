@@ -50,12 +50,8 @@ public final class ThrottledLookup<T> {
         return ask(uid, question, interval());
     }
 
-    /** Returns an answer that is as recent as for a pod with a problem. */
-    public Optional<T> askSoon(String uid, Supplier<Optional<T>> question) {
-        return ask(uid, question, ASKED_AGAIN);
-    }
-
-    private Optional<T> ask(String uid, Supplier<Optional<T>> question, Duration maxAge) {
+    /** Returns an answer that is at most this old. */
+    public Optional<T> ask(String uid, Supplier<Optional<T>> question, Duration maxAge) {
         Instant now = clock.instant();
         Answer<T> known = answers.get(uid);
         if (known == null || now.isAfter(known.asked().plus(maxAge))) {

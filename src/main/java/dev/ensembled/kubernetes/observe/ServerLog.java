@@ -34,6 +34,7 @@ public final class ServerLog {
     private static final int RECENT_SECONDS = 25;
 
     private static final Duration DISK_INTERVAL = Duration.ofMinutes(5);
+    private static final Duration SUSPECT_DISK_INTERVAL = Duration.ofSeconds(25);
     /** About as many lines as fit into the limit of bytes, which would cut off the newest ones. */
     private static final int DISK_LINES = 3000;
 
@@ -95,7 +96,7 @@ public final class ServerLog {
                 () -> read(pod, DiskReport.WINDOW.toSeconds(), "&tailLines=" + DISK_LINES)
                         .map(DiskReport::parse);
         String uid = pod.getMetadata().getUid();
-        return (suspect || isLate(pod) ? disks.askSoon(uid, report) : disks.ask(uid, report))
+        return (suspect || isLate(pod) ? disks.ask(uid, report, SUSPECT_DISK_INTERVAL) : disks.ask(uid, report))
                 .orElse(DiskReport.NOTHING);
     }
 
