@@ -153,12 +153,7 @@ public record Examination(EnsembleSpec spec, Observed observed, Trends trends, I
         return above(limit, member -> episode(member, MemberTrend::rejections).count())
                 .map(found -> new Finding(
                         "AtLimit",
-                        "%s: %d client connections were rejected at a connection limit (limit %d). %s"
-                                .formatted(
-                                        found.names(),
-                                        found.value(),
-                                        Limits.REJECTED_CONNECTIONS,
-                                        Remedies.moreConnections(spec))));
+                        "%s: %d client connections were rejected %s".formatted(found.names(), found.value(), Remedies.moreConnections(spec))));
     }
 
     private Optional<Finding> backlog() {

@@ -30,13 +30,17 @@ final class Remedies {
                 + snippet("jvm", "heap: " + doubled(bytes));
     }
 
-    /** Zero turns a limit off. ZooKeeper's counter does not distinguish the two limits. */
+    /** Begins with the limits, of which zero means none. ZooKeeper's counter does not distinguish the two limits. */
     static String moreConnections(EnsembleSpec spec) {
         long perAddress = setting(spec, "maxClientCnxns", DEFAULT_MAX_CLIENT_CONNECTIONS);
         long total = setting(spec, "maxCnxns", 0);
-        return "The server's log names the client. Fix a client that leaks connections, or allow more: "
+        return "(limit " + limit(perAddress) + " per client address, " + limit(total) + " in all). The server's log names the client. Fix a client that leaks connections, or allow more: "
                 + snippet(
                         "config", "maxClientCnxns: " + 2 * perAddress + (total > 0 ? ", maxCnxns: " + 2 * total : ""));
+    }
+
+    private static String limit(long connections) {
+        return connections == 0 ? "none" : Long.toString(connections);
     }
 
     static String lessLoad() {
