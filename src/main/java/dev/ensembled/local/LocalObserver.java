@@ -173,7 +173,7 @@ final class LocalObserver {
         Server server = answer == null ? new Server.Down("process not running: " + state.message()) : answer;
         Instance instance = instance(ensemble, id, state, server).toBuilder()
                 .diskReport(slot.diskReport(state))
-                .heapOf(state.record().orElseThrow().commandLine())
+                .heapOf(slot.jvmOptions(state))
                 .diagnosis(slot.diagnosis(state, server))
                 .build();
         boolean users = SaslUsers.fingerprint(instance.aspects()).isPresent();

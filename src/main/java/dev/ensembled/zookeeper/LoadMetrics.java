@@ -29,12 +29,11 @@ final class LoadMetrics {
 
     private final Map<Metric, Long> values = new EnumMap<>(Metric.class);
 
-    /** Takes one line, with its end. */
-    void add(String line) {
-        int tab = line.indexOf('\t');
-        Metric metric = tab < 0 ? Metric.OTHER : metric(line.substring(0, tab));
+    /** Takes the line of the metric with this name. */
+    void add(String name, String line) {
+        Metric metric = metric(name);
         if (metric != Metric.OTHER) {
-            ServerResponses.number(line.substring(tab + 1).strip())
+            ServerResponses.number(line.substring(name.length()).strip())
                     .ifPresent(value -> values.merge(metric, value, Long::sum));
         }
     }

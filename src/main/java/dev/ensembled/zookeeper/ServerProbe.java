@@ -100,8 +100,14 @@ public final class ServerProbe implements AutoCloseable {
         try {
             LoadMetrics metrics = new LoadMetrics();
             String mntr = FourLetterWords.ask(address, "mntr", until(end), line -> {
-                metrics.add(line);
-                return ServerResponses.isNeeded(line);
+                int tab = line.indexOf('\t');
+                // A line that is no metric is a refusal, or comes from another kind of server.
+                if (tab < 0) {
+                    return true;
+                }
+                String name = line.substring(0, tab);
+                metrics.add(name, line);
+                return ServerResponses.isNeeded(name);
             });
             if (only.isPresent()) {
                 mntr = ServerResponses.asLeader(mntr);

@@ -74,10 +74,9 @@ final class ServerResponses {
 
     private ServerResponses() {}
 
-    /** Whether a line of {@code mntr} is read here; a line that is no metric is a refusal, or of another kind of server. */
-    static boolean isNeeded(String line) {
-        int tab = line.indexOf('\t');
-        return tab < 0 || METRICS.contains(line.substring(0, tab));
+    /** Whether a metric of {@code mntr} is read here. */
+    static boolean isNeeded(String metric) {
+        return METRICS.contains(metric);
     }
 
     /** Returns the answer of a server in standalone mode as that of the leader of an ensemble of one, which it is if there is no other server. */

@@ -1,17 +1,14 @@
 package dev.ensembled.local;
 
-import static dev.ensembled.local.LocalEnsemble.ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ensembled.reconciler.cycle.ReconcileCycle.Result;
-import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
 import dev.ensembled.reconciler.spec.model.VitalSign;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
-import java.util.concurrent.Semaphore;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
@@ -56,11 +53,22 @@ class LocalVitalSignsTest {
     void requestsThatWaitAreReported() throws Exception {
         // The server answers its queue once every two seconds.
         Observed observed = ensemble.settle(LocalEnsemble.desired(1, 0, Map.of()));
-        ensemble.accept(LocalEnsemble.spec(1, 0, Map.of("flushDelay", "2000", "maxWriteQueuePollTime", "2000", "maxBatchSize", "0")));
-        ensemble.drive(result -> !result.observed().members().get(0).instance().orElseThrow().uid()
-                        .equals(observed.members().get(0).instance().orElseThrow().uid())
+        ensemble.accept(LocalEnsemble.spec(
+                1, 0, Map.of("flushDelay", "2000", "maxWriteQueuePollTime", "2000", "maxBatchSize", "0")));
+        ensemble.drive(result -> !result.observed()
+                        .members()
+                        .get(0)
+                        .instance()
+                        .orElseThrow()
+                        .uid()
+                        .equals(observed.members()
+                                .get(0)
+                                .instance()
+                                .orElseThrow()
+                                .uid())
                 && LocalEnsemble.allServe(result.observed()));
-        ZooKeeper client = LoadingClient.connect(LocalEnsemble.address(observed, 1).toString());
+        ZooKeeper client =
+                LoadingClient.connect(LocalEnsemble.address(observed, 1).toString());
         try {
             client.create("/queue", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             for (int i = 0; i < 400; i++) {
@@ -74,11 +82,16 @@ class LocalVitalSignsTest {
     }
 
     private static void keepWriting(ZooKeeper client) {
-        client.setData("/queue", null, -1, (code, path, context, stat) -> {
-            if (code == 0) {
-                keepWriting(client);
-            }
-        }, null);
+        client.setData(
+                "/queue",
+                null,
+                -1,
+                (code, path, context, stat) -> {
+                    if (code == 0) {
+                        keepWriting(client);
+                    }
+                },
+                null);
     }
 
     @Test
@@ -92,7 +105,10 @@ class LocalVitalSignsTest {
             assertThat(VitalSign.findingsIn(ensemble.status())).isEmpty();
             int frozen = result.observed().leader().orElseThrow().id();
             ensemble.signal("STOP", frozen);
-            ensemble.drive(next -> next.observed().leader().filter(leader -> leader.id() != frozen).isPresent());
+            ensemble.drive(next -> next.observed()
+                    .leader()
+                    .filter(leader -> leader.id() != frozen)
+                    .isPresent());
             ensemble.signal("CONT", frozen);
             result = ensemble.drive(next -> next.decision().isDone());
         }

@@ -49,7 +49,7 @@ class LoadMetricsTest {
             })
     void bothProvidersGiveTheSameLoad(String mntr) {
         LoadMetrics metrics = new LoadMetrics();
-        mntr.lines().forEach(line -> metrics.add(line + "\n"));
+        mntr.lines().forEach(line -> metrics.add(line.split("\t", -1)[0], line + "\n"));
 
         assertThat(metrics.load("dataDirSize=600\ndataLogSize=134218346\ntickTime=2000\n"))
                 .isEqualTo(new Load(

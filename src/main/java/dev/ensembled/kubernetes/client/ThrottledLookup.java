@@ -65,6 +65,11 @@ public final class ThrottledLookup<T> {
         return known.answer();
     }
 
+    /** Returns the last answer, however old it is. */
+    public Optional<T> last(String uid) {
+        return Optional.ofNullable(answers.get(uid)).flatMap(Answer::answer);
+    }
+
     private Duration interval() {
         Duration share = SHARE_OF_A_POD.multipliedBy(answers.size());
         return ofAllPods

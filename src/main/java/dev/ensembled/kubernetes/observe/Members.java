@@ -136,7 +136,7 @@ public record Members(
                 .problem(lacksData ? Problem.DATA_VOLUME : phase.problem())
                 .moved(log.moved(pod, phase, server))
                 .diagnosis(log.diagnosis(pod, phase, server))
-                .diskReport(log.diskReport(pod, phase, pointsToTheDisk(status) || mayBeFilling(server, used)))
+                .diskReport(log.diskReport(pod, phase, server, pointsToTheDisk(status), mayBeFilling(server, used)))
                 .build();
     }
 

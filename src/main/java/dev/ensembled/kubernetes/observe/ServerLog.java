@@ -47,7 +47,7 @@ public final class ServerLog {
     private final KubernetesClient client;
     private final Clock clock;
     private final ThrottledLookup<Recent> recent;
-    private final ThrottledLookup<DiskReport> disks;
+    private final ThrottledLookup<DiskReading> disks;
 
     public ServerLog(KubernetesClient client, Clock clock) {
         this.client = client;
@@ -84,21 +84,35 @@ public final class ServerLog {
     }
 
     /**
-     * Returns how full and how slow the volumes of a pod are.
+     * Returns how full and how slow the volumes of a pod are. If the log cannot be read, the previous report stands.
      *
-     * @param suspect whether something else points to a problem, so that the log is worth reading often
+     * @param suspect whether a finding points to the disk, so that the log is worth reading often
+     * @param mayBeFilling the same for the size of the server's files, which matters only while the server is written to
      */
-    DiskReport diskReport(Pod pod, PodPhase phase, boolean suspect) {
+    DiskReport diskReport(Pod pod, PodPhase phase, Server server, boolean suspect, boolean mayBeFilling) {
         if (phase.phase() != Phase.RUNNING) {
             return DiskReport.NOTHING;
         }
-        Supplier<Optional<DiskReport>> report =
-                () -> read(pod, DiskReport.WINDOW.toSeconds(), "&tailLines=" + DISK_LINES)
-                        .map(DiskReport::parse);
         String uid = pod.getMetadata().getUid();
-        return (suspect || isLate(pod) ? disks.ask(uid, report, SUSPECT_DISK_INTERVAL) : disks.ask(uid, report))
+        long zxid = server.serving().map(Server.Serving::zxid).orElse(0L);
+        Optional<DiskReading> last = disks.last(uid);
+        Supplier<Optional<DiskReading>> next =
+                () -> read(pod, DiskReport.WINDOW.toSeconds(), "&tailLines=" + DISK_LINES)
+                        .map(log -> new DiskReading(
+                                DiskReport.parse(log),
+                                zxid,
+                                last.filter(before -> before.zxid() == zxid).isPresent()))
+                        .or(() -> last);
+        boolean isIdle =
+                last.filter(before -> before.idle() && before.zxid() == zxid).isPresent();
+        boolean isUrgent = suspect || isLate(pod) || (mayBeFilling && !isIdle);
+        return (isUrgent ? disks.ask(uid, next, SUSPECT_DISK_INTERVAL) : disks.ask(uid, next))
+                .map(DiskReading::report)
                 .orElse(DiskReport.NOTHING);
     }
+
+    /** @param idle whether nothing was written since the reading before, so that the log has caught up with the last write */
+    private record DiskReading(DiskReport report, long zxid, boolean idle) {}
 
     /** Returns the newest number in the log; empty if the log contains none. */
     static Optional<Long> moved(String log) {

@@ -79,6 +79,15 @@ public final class ServerSlot {
         return new ServerTroubles(files, seen).diagnosis(server, clock.instant());
     }
 
+    /** Returns the options of the server's JVM as far as they set its heap. Only an outdated process is asked, which is slow. */
+    public synchronized String jvmOptions(SlotState seen) {
+        return seen.record()
+                .map(process -> target != null && target.revision().equals(process.revision())
+                        ? "-Xmx" + target.heapBytes()
+                        : process.commandLine())
+                .orElse("");
+    }
+
     /** Returns how full and how slow its disk is. A disk with room left is not full at any percentage, since it holds much else. */
     public DiskReport diskReport(SlotState seen) {
         File disk = files.dir().toFile();

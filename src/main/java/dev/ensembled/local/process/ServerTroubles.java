@@ -34,6 +34,9 @@ record ServerTroubles(ServerDirectory files, SlotState state) implements Diagnos
     }
 
     String logSince(Instant start) {
+        if (files.troubles().toFile().lastModified() < start.toEpochMilli()) {
+            return "";
+        }
         String from = TIME.format(start);
         return (read(files.earlierTroubles()) + read(files.troubles()))
                 .lines()

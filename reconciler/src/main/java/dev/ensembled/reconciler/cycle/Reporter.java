@@ -172,7 +172,7 @@ final class Reporter {
     private EnsembleStatus status(
             StoredEnsemble accepted, EnsembleStatus before, Desired desired, Observed observed, Decision decision) {
         Instant now = clock.instant();
-        Trends updated = trends.getOrDefault(accepted.id(), Trends.NONE).after(observed, now);
+        Trends updated = trends.getOrDefault(accepted.id(), Trends.NONE).after(desired.spec(), observed, now);
         trends.put(accepted.id(), updated);
         return StatusReport.of(before, desired, observed, decision, accepted.source(), updated, now);
     }

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 public record DiskReport(int dataPercent, int logPercent, List<Long> slowFsyncMillis) {
     public static final DiskReport NOTHING = new DiskReport(0, 0, List.of());
 
-    /** How much of the log a report covers. */
-    public static final Duration WINDOW = Duration.ofSeconds(90);
+    /** How much of the log a report covers, and so how long a finding outlasts its last line. */
+    public static final Duration WINDOW = Duration.ofMinutes(3);
 
     private static final Pattern DATA_FULL = fullness("/data");
     private static final Pattern LOG_FULL = fullness("(?!/data )\\S+");

@@ -264,7 +264,9 @@ final class Conditions {
     private Condition condition(String type, String value, String reason, String message) {
         String since = before.stream()
                 .filter(c -> c.type().equals(type) && c.status().equals(value))
-                .findFirst().map(Condition::lastTransitionTime).orElse(now);
+                .findFirst()
+                .map(Condition::lastTransitionTime)
+                .orElse(now);
         return new Condition(type, value, reason, message, since, generation);
     }
 

@@ -34,7 +34,6 @@ public record Examination(EnsembleSpec spec, Observed observed, Trends trends, I
     private static final long BASE_HEAP_BYTES = 8L << 20;
     private static final long BYTES_PER_ZNODE = 430;
     private static final long BYTES_PER_WATCH = 280;
-    private static final long COPIES_OF_A_CACHED_WRITE = 2;
 
     private static final long ZXIDS_PER_EPOCH = 1L << Integer.SIZE;
 
@@ -46,10 +45,13 @@ public record Examination(EnsembleSpec spec, Observed observed, Trends trends, I
         boolean isReported = reported.isPresent();
         Optional<Finding> whileNothingServes =
                 reported.filter(finding -> observed.members().stream().noneMatch(Member::serves));
+        // A server whose volume is full exits, and then reports nothing.
+        Optional<Finding> whileAMemberIsDown =
+                reported.filter(finding -> !observed.members().stream().allMatch(Member::serves));
         Optional<Finding> untilConclusive = reported.filter(finding -> !trends.isConclusive(now));
         return switch (sign) {
             case CERTIFICATE -> certificates();
-            case VOLUME -> volumes(reported).or(() -> untilConclusive).or(() -> whileNothingServes);
+            case VOLUME -> volumes(reported).or(() -> untilConclusive).or(() -> whileAMemberIsDown);
             case DISK -> fsyncs(isReported ? 1 : Limits.READINGS).or(() -> untilConclusive);
             case HEAP -> heap(reported).or(() -> untilConclusive).or(() -> whileNothingServes);
             case CONNECTIONS ->
@@ -125,7 +127,7 @@ public record Examination(EnsembleSpec spec, Observed observed, Trends trends, I
                                             found.value(),
                                             heapBytes(worst) >> 20,
                                             Limits.HEAP_PERCENT,
-                                            Remedies.largerHeap(Math.max(heapBytes(worst), liveBytes(worst)))));
+                                            Remedies.largerHeap(spec, heapBytes(worst), liveBytes(worst))));
                 });
     }
 
@@ -139,7 +141,7 @@ public record Examination(EnsembleSpec spec, Observed observed, Trends trends, I
                 + load.dataBytes()
                 + load.znodes() * BYTES_PER_ZNODE
                 + load.watches() * BYTES_PER_WATCH
-                + cachedWrites * COPIES_OF_A_CACHED_WRITE;
+                + cachedWrites;
     }
 
     /** The spec may already have a larger heap that the server has not been restarted with. */
@@ -153,7 +155,8 @@ public record Examination(EnsembleSpec spec, Observed observed, Trends trends, I
         return above(limit, member -> episode(member, MemberTrend::rejections).count())
                 .map(found -> new Finding(
                         "AtLimit",
-                        "%s: %d client connections were rejected %s".formatted(found.names(), found.value(), Remedies.moreConnections(spec))));
+                        "%s: %d client connections were rejected %s"
+                                .formatted(found.names(), found.value(), Remedies.moreConnections(spec))));
     }
 
     private Optional<Finding> backlog() {
@@ -169,7 +172,7 @@ public record Examination(EnsembleSpec spec, Observed observed, Trends trends, I
                                         found.value(),
                                         Limits.BACKLOG_WAIT.toSeconds(),
                                         Limits.BACKLOG_REQUESTS,
-                                        Remedies.lessLoad())));
+                                        Remedies.lessLoad(spec))));
     }
 
     /** The count starts again when a pod is replaced, so a reported finding keeps its message until the count is back at the limit. */

@@ -14,7 +14,7 @@ import java.time.Instant;
  * @param since when the server took the role that it had at the last reading
  * @param zxid at the last reading
  * @param load at the last reading
- * @param cachedWriteBytes the estimated size of the newest transactions, which the server keeps in its heap
+ * @param cachedWriteBytes the estimated heap that the newest transactions take, which the server caches for its followers
  * @param slowFsyncs readings whose mean fsync time was too long, in milliseconds
  * @param rejections connections that were rejected
  * @param backlog consecutive readings with a backlog, in requests
@@ -32,18 +32,15 @@ record MemberTrend(
     /** Servers are polled several times a second during a rollout, which must not turn one hiccup into many readings. */
     private static final Duration INTERVAL = Duration.ofSeconds(10);
 
-    /** ZooKeeper's default for {@code commitLogCount}. */
-    private static final long CACHED_TRANSACTIONS = 500;
-
     /** The first reading is only a baseline, since its totals may be months old. */
-    static MemberTrend first(Serving server, Instant now) {
-        Total writes = server.load().writes();
-        long cached = cachedWriteBytes(0, writes.count(), writes.sum());
+    static MemberTrend first(Serving server, long cacheSize, Instant now) {
+        long cached = cachedSinceStart(server.load(), cacheSize);
         return new MemberTrend(
                 now, server.since(), server.zxid(), server.load(), cached, Episode.NONE, Episode.NONE, Episode.NONE);
     }
 
-    MemberTrend after(Serving server, Instant now) {
+    /** @param cacheSize how many transactions the server caches */
+    MemberTrend after(Serving server, long cacheSize, Instant now) {
         Load next = server.load();
         // An identical load is the same observation again: every reading adds to the responses.
         if (now.isBefore(read.plus(INTERVAL)) || next.equals(load)) {
@@ -56,7 +53,7 @@ record MemberTrend(
                 server.since(),
                 server.zxid(),
                 next,
-                cachedWriteBytesAfter(server),
+                cachedWriteBytesAfter(server, cacheSize),
                 fsyncMillis >= Limits.FSYNC.toMillis() ? slowFsyncs.plus(1, fsyncMillis, now) : slowFsyncs,
                 rejected > 0 ? rejections.plus(rejected, 0, now) : rejections,
                 backlogAfter(next, now));
@@ -73,20 +70,32 @@ record MemberTrend(
         return backlog.count() < Limits.READINGS ? Episode.NONE : backlog;
     }
 
-    /** A transaction may have many writes. Only zxids count transactions, and only between two elections or restarts. */
-    private long cachedWriteBytesAfter(Serving server) {
-        Total total = server.load().writes();
-        Total added = total.since(load.writes());
-        boolean sameTerm = server.since().equals(since) && Trends.epoch(server.zxid()) == Trends.epoch(zxid);
-        long before = added.equals(total) ? 0 : cachedWriteBytes;
-        return cachedWriteBytes(before, sameTerm ? server.zxid() - zxid : added.count(), added.sum());
+    /** New transactions push out their share of the cached ones. */
+    private long cachedWriteBytesAfter(Serving server, long cacheSize) {
+        Load next = server.load();
+        Total added = next.writes().since(load.writes());
+        if (added.equals(next.writes()) && !server.since().equals(since)) {
+            return cachedSinceStart(next, cacheSize);
+        }
+        // A transaction may have many writes. Only zxids count transactions, and only within an epoch.
+        long transactions = Trends.epoch(server.zxid()) == Trends.epoch(zxid)
+                        && server.since().equals(since)
+                ? Math.max(0, server.zxid() - zxid)
+                : added.count();
+        long bytes = heapOfWrites(added.sum(), next.dataBytes() - load.dataBytes());
+        return transactions > cacheSize
+                ? bytes / transactions * cacheSize
+                : cachedWriteBytes - cachedWriteBytes * transactions / Math.max(1, cacheSize) + bytes;
     }
 
-    /** New transactions push out their share of the cached ones. */
-    private static long cachedWriteBytes(long before, long transactions, long bytes) {
-        return transactions >= CACHED_TRANSACTIONS
-                ? bytes / transactions * CACHED_TRANSACTIONS
-                : before - before * Math.max(0, transactions) / CACHED_TRANSACTIONS + bytes;
+    /** Totals do not tell which writes were the last ones, unless all of them fit into the cache. */
+    private static long cachedSinceStart(Load load, long cacheSize) {
+        return load.writes().count() <= cacheSize ? heapOfWrites(load.writes().sum(), load.dataBytes()) : 0;
+    }
+
+    /** A cached transaction holds its data twice, but shares one copy with the znode for as long as that has the same data. */
+    private static long heapOfWrites(long bytes, long growthOfData) {
+        return 2 * bytes - Math.max(0, Math.min(bytes, growthOfData));
     }
 
     /** A counter that has decreased was reset. */

@@ -1,9 +1,20 @@
 package dev.ensembled.reconciler.vitals;
 
+import dev.ensembled.reconciler.spec.model.DataSettings;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
+import dev.ensembled.reconciler.spec.validation.pod.ContainerMemory;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** The advice of each finding. It ends with YAML that can be merged into the ensemble's file. */
 final class Remedies {
+    private static final String SERVER = "zookeeper";
     private static final long DEFAULT_MAX_CLIENT_CONNECTIONS = 60;
     private static final long DEFAULT_SYNC_LIMIT = 5;
 
@@ -25,16 +36,28 @@ final class Remedies {
                         "log: {size: " + spec.storage().size(true) + ", storageClassName: fast}" + replacement);
     }
 
-    static String largerHeap(long bytes) {
-        return "All servers hold the same data, so they run out of memory together. Delete znodes, or raise the heap: "
-                + snippet("jvm", "heap: " + doubled(bytes));
+    static String largerHeap(EnsembleSpec spec, long runningBytes, long liveBytes) {
+        String risk = "All servers hold the same data, so they run out of memory together. ";
+        long pushedBytes = (long) ContainerMemory.heapMiB(spec.jvm().heap()) << 20;
+        if (pushedBytes > runningBytes && 100 * liveBytes / pushedBytes < Limits.HEAP_PERCENT) {
+            return risk + "The spec already has a heap of " + spec.jvm().heap() + ": let its rolling restart proceed";
+        }
+        String heap = doubled(Math.max(runningBytes, liveBytes));
+        // Memory that the spec sets itself does not follow the heap.
+        boolean setsMemory = resource(spec, ResourceRequirements::getLimits, "memory")
+                .or(() -> resource(spec, ResourceRequirements::getRequests, "memory"))
+                .isPresent();
+        String memory = "memory: " + ContainerMemory.containerMiB(heap) + "Mi";
+        return risk + "Delete znodes, or raise the heap: spec: {jvm: {heap: " + heap + "}"
+                + (setsMemory ? ", " + resources(memory, true) : "") + "}";
     }
 
     /** Begins with the limits, of which zero means none. ZooKeeper's counter does not distinguish the two limits. */
     static String moreConnections(EnsembleSpec spec) {
         long perAddress = setting(spec, "maxClientCnxns", DEFAULT_MAX_CLIENT_CONNECTIONS);
         long total = setting(spec, "maxCnxns", 0);
-        return "(limit " + limit(perAddress) + " per client address, " + limit(total) + " in all). The server's log names the client. Fix a client that leaks connections, or allow more: "
+        return "(limit " + limit(perAddress) + " per client address, " + limit(total)
+                + " in all). The server's log names the client. Fix a client that leaks connections, or allow more: "
                 + snippet(
                         "config", "maxClientCnxns: " + 2 * perAddress + (total > 0 ? ", maxCnxns: " + 2 * total : ""));
     }
@@ -43,10 +66,29 @@ final class Remedies {
         return connections == 0 ? "none" : Long.toString(connections);
     }
 
-    static String lessLoad() {
-        return "Slow down the busiest client, or reserve more CPU for the servers and remove any CPU limit: "
-                + snippet(
-                        "podTemplate", "spec: {containers: [{name: zookeeper, resources: {requests: {cpu: \"2\"}}}]}");
+    static String lessLoad(EnsembleSpec spec) {
+        Optional<BigDecimal> limit = resource(spec, ResourceRequirements::getLimits, "cpu");
+        long cores = limit.or(() -> resource(spec, ResourceRequirements::getRequests, "cpu"))
+                .map(amount -> amount.setScale(0, RoundingMode.CEILING).longValue())
+                .orElse(1L);
+        return "Slow down the busiest client, or give the servers more CPU: spec: {"
+                + resources("cpu: " + 2 * cores, limit.isPresent()) + "}";
+    }
+
+    private static Optional<BigDecimal> resource(
+            EnsembleSpec spec, Function<ResourceRequirements, Map<String, Quantity>> kind, String name) {
+        return Stream.ofNullable(spec.podTemplate().getSpec())
+                .flatMap(pod -> pod.getContainers().stream())
+                .filter(container -> SERVER.equals(container.getName()) && container.getResources() != null)
+                .flatMap(server ->
+                        Stream.ofNullable(kind.apply(server.getResources()).get(name)))
+                .findFirst()
+                .map(Quantity::getNumericalAmount);
+    }
+
+    private static String resources(String amount, boolean withLimit) {
+        return "podTemplate: {spec: {containers: [{name: " + SERVER + ", resources: {requests: {" + amount + "}"
+                + (withLimit ? ", limits: {" + amount + "}" : "") + "}}]}}";
     }
 
     static String steadierLeader(EnsembleSpec spec) {
@@ -71,7 +113,6 @@ final class Remedies {
     }
 
     private static long setting(EnsembleSpec spec, String key, long fallback) {
-        String value = spec.config().getOrDefault(key, "").strip();
-        return value.matches("[0-9]{1,9}") ? Long.parseLong(value) : fallback;
+        return DataSettings.number(spec, key).orElse(fallback);
     }
 }

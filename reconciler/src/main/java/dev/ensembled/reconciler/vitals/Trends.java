@@ -3,6 +3,8 @@ package dev.ensembled.reconciler.vitals;
 import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Observed;
+import dev.ensembled.reconciler.spec.model.DataSettings;
+import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -21,6 +23,8 @@ public final class Trends {
     /** An election this soon after a pod was replaced or the membership changed is part of that change. */
     private static final Duration AFTERMATH = Duration.ofSeconds(30);
 
+    private static final long DEFAULT_COMMIT_LOG_COUNT = 500;
+
     /** Identifies the instances and the membership. */
     private final int lineup;
 
@@ -38,28 +42,30 @@ public final class Trends {
     }
 
     /** Returns the trends with one more observation. */
-    public Trends after(Observed observed, Instant now) {
+    public Trends after(EnsembleSpec spec, Observed observed, Instant now) {
+        Map<Integer, MemberTrend> updated = membersAfter(
+                DataSettings.number(spec, "commitLogCount").orElse(DEFAULT_COMMIT_LOG_COUNT), observed, now);
         int seen = lineup(observed);
         long current = observed.leader()
                 .flatMap(leader -> leader.server().serving())
                 .map(leader -> epoch(leader.zxid()))
                 .orElse(epoch);
         if (seen != lineup) {
-            return new Trends(seen, now, current, Episode.NONE, membersAfter(observed, now));
+            return new Trends(seen, now, current, Episode.NONE, updated);
         }
         boolean unexplained = epoch != 0 && current > epoch && now.isAfter(lineupSince.plus(AFTERMATH));
         Episode counted = unexplained ? elections.plus(1, 0, now) : elections;
-        return new Trends(lineup, lineupSince, Math.max(epoch, current), counted, membersAfter(observed, now));
+        return new Trends(lineup, lineupSince, Math.max(epoch, current), counted, updated);
     }
 
-    private Map<Integer, MemberTrend> membersAfter(Observed observed, Instant now) {
+    private Map<Integer, MemberTrend> membersAfter(long cacheSize, Observed observed, Instant now) {
         Map<Integer, MemberTrend> next = new HashMap<>();
         for (Member member : observed.members()) {
             Optional<MemberTrend> known = of(member);
             member.server()
                     .serving()
-                    .map(server -> known.map(trend -> trend.after(server, now))
-                            .orElseGet(() -> MemberTrend.first(server, now)))
+                    .map(server -> known.map(trend -> trend.after(server, cacheSize, now))
+                            .orElseGet(() -> MemberTrend.first(server, cacheSize, now)))
                     .or(() -> known)
                     .ifPresent(trend -> next.put(member.id(), trend));
         }

@@ -13,6 +13,7 @@ import dev.ensembled.reconciler.report.StatusReport;
 import dev.ensembled.reconciler.rollout.Decision;
 import dev.ensembled.reconciler.rollout.Gate;
 import dev.ensembled.reconciler.spec.Specs;
+import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
 import dev.ensembled.reconciler.spec.model.VitalSign;
@@ -55,7 +56,7 @@ class ExaminationTest {
         }
         scene.member(2).reporting(new Load(dataBytes, 0, 5, 0, outstanding, responses, rejected, fsyncs, writes));
         Observed observed = scene.observed();
-        trends = trends.after(observed, now);
+        trends = trends.after(scene.desired().spec(), observed, now);
         status = StatusReport.of(status, scene.desired(), observed, new Decision.Done(), Optional.empty(), trends, now);
         List<String> types =
                 VitalSign.findingsIn(status).stream().map(Condition::type).toList();
@@ -251,6 +252,63 @@ class ExaminationTest {
         minutes(10);
 
         assertThat(message(VitalSign.HEAP)).contains("of the 128 MiB heap");
+    }
+
+    @Test
+    void largeWritesOfLongAgoRaiseNothingAfterARestartOfTheDaemon() {
+        write(1400, 1, 600_000);
+        write(600, 1, 10);
+        minutes(5);
+
+        assertThat(changes).hasSize(1);
+    }
+
+    @Test
+    void createdDataCountsOnceInTheTreeAndOnceInTheCache() {
+        poll();
+        write(400, 1, 500_000);
+        dataBytes = 400 * 500_000;
+        poll();
+
+        assertThat(message(VitalSign.HEAP)).contains("76 %");
+    }
+
+    @Test
+    void smallerCacheHoldsFewerWrites() {
+        scene.spec(spec -> spec.config(Map.of("commitLogCount", "10")));
+        during(Duration.ofMinutes(2), () -> write(300, 1, 900_000));
+
+        assertThat(changes).hasSize(1);
+    }
+
+    @Test
+    void fullVolumeStaysReportedWhileItsServerCrashes() {
+        minutes(4);
+        scene.member(2).fullTo(99);
+        poll();
+        scene.member(2).fullTo(0).crashed();
+        minutes(10);
+
+        assertThat(message(VitalSign.VOLUME)).contains("99 % full");
+    }
+
+    @Test
+    void remediesRaiseTheResourcesThatTheSpecSetsItself() {
+        EnsembleSpec spec = Specs.read(
+                        Specs.with(
+                                """
+                jvm: {heap: 1Gi}
+                podTemplate: {spec: {containers: [{name: zookeeper, resources: {limits: {memory: 1536Mi, cpu: 1500m}}}]}}
+                """))
+                .ensembles()
+                .get(0)
+                .resource()
+                .getSpec();
+
+        assertThat(Remedies.largerHeap(spec, 1024 * MIB, 800 * MIB))
+                .contains("heap: 2Gi", "requests: {memory: 2752Mi}, limits: {memory: 2752Mi}");
+        assertThat(Remedies.lessLoad(spec)).contains("requests: {cpu: 4}, limits: {cpu: 4}");
+        assertThat(Remedies.largerHeap(spec, 128 * MIB, 100 * MIB)).contains("already has a heap of 1Gi");
     }
 
     @Test

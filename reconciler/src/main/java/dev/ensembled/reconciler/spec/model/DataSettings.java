@@ -47,6 +47,14 @@ public final class DataSettings {
                 .reduce((earlier, later) -> later));
     }
 
+    /** Returns a setting from {@code config} or the JVM options; empty if it is not set to a plain number. */
+    public static Optional<Long> number(EnsembleSpec spec, String key) {
+        return value(spec, key)
+                .map(String::strip)
+                .filter(text -> text.matches("[0-9]{1,9}"))
+                .map(Long::valueOf);
+    }
+
     /** Returns the key for znodes with a time to live that a spec does not mention, although the data needs it. */
     public static Optional<String> removed(Map<String, String> needed, EnsembleSpec spec) {
         return TIME_TO_LIVE.stream()
