@@ -33,6 +33,7 @@ import dev.ensembled.zookeeper.ServerProbe;
 import dev.ensembled.zookeeper.credentials.ServerCertificates;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -48,6 +49,9 @@ import java.util.stream.Stream;
 
 /** Observes the processes of one ensemble and queries their servers; it changes nothing. Thread-safe. */
 final class LocalObserver {
+    /** A server on a busy machine misses single answers. */
+    private static final Duration UNRESPONSIVE_AFTER = Duration.ofSeconds(15);
+
     private final Supervisor supervisor;
     private final ServerProbe probe;
     private final ServerCertificates certificates;
@@ -80,6 +84,9 @@ final class LocalObserver {
         Map<Integer, SlotState> states = new HashMap<>();
         slots.forEach((id, slot) -> states.put(id, slot.state()));
         Map<Integer, Server> servers = servers(slots, states);
+        status.members().forEach(reported -> Optional.ofNullable(states.get(reported.id()))
+                .flatMap(SlotState::record)
+                .ifPresent(process -> readySince.recall(slotName(desired.id(), reported.id()), process, reported)));
         Set<Integer> ids = new TreeSet<>(slots.keySet());
         desired.members().forEach(slot -> ids.add(slot.id()));
         List<Member> members = ids.stream()
@@ -183,11 +190,11 @@ final class LocalObserver {
 
     private Instance instance(EnsembleId ensemble, int id, SlotState state, Server server) {
         ProcessRecord process = state.record().orElseThrow();
-        String slot = ensemble + "/" + id;
+        String slot = slotName(ensemble, id);
         Instant since = readySince.of(slot, process, server, clock.instant());
         // The reason why the previous process ended no longer applies when this process has served.
         boolean hasServed = state.running() && readySince.hasServed(slot, process);
-        return Instance.builder(ensemble.name() + "-" + (id - 1), process.uid(), process.created())
+        Instance.Builder instance = Instance.builder(ensemble.name() + "-" + (id - 1), process.uid(), process.created())
                 .revision(process.revision(), process.aspects())
                 .phase(state.phase())
                 .problem(hasServed ? Problem.NONE : state.problem())
@@ -197,8 +204,15 @@ final class LocalObserver {
                 .ready(server.isServing(), since)
                 // A server that answers has read its data.
                 .disk(server.isDown() ? state.disk() : Instance.Disk.FINE)
-                .permit(state.permit())
-                .build();
+                .permit(state.permit());
+        boolean unresponsive = server.timedOut()
+                && (hasServed || state.problem() == Problem.NONE)
+                && clock.instant().isAfter(since.plus(UNRESPONSIVE_AFTER));
+        return (unresponsive ? instance.unresponsive("kill -9 " + process.pid()) : instance).build();
+    }
+
+    private static String slotName(EnsembleId ensemble, int id) {
+        return ensemble + "/" + id;
     }
 
     private static ObjectState configuration(

@@ -2,7 +2,9 @@ package dev.ensembled.local;
 
 import dev.ensembled.local.process.ProcessRecord;
 import dev.ensembled.reconciler.observed.Server;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.MemberStatus;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -10,11 +12,13 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * The time at which each server last became ready or not ready. A serving server reports the time itself; for a server that
  * stopped serving, it is the time of the first observation that found it so. A process that is started again after a crash
- * does not begin a new time, as a container that is started again does not change the time of its pod. Thread-safe.
+ * does not begin a new time, as a container that is started again does not change the time of its pod. The successor of a process that
+ * hung does, as a new pod would. Thread-safe.
  */
 final class ReadyTransitions {
     private final Map<String, Instant> notReadySince = new ConcurrentHashMap<>();
     private final Set<String> served = ConcurrentHashMap.newKeySet();
+    private final Set<String> hung = ConcurrentHashMap.newKeySet();
 
     /**
      * The time at which a server entered its current state.
@@ -26,12 +30,29 @@ final class ReadyTransitions {
         String revision = slot + "/" + process.revision();
         served.removeIf(other -> isOther(other, slot, instance));
         notReadySince.keySet().removeIf(other -> isOther(other, slot, revision));
+        if (hung.removeIf(other -> isOther(other, slot, instance))) {
+            notReadySince.remove(revision);
+        }
+        if (server.timedOut() && served.contains(instance)) {
+            hung.add(instance);
+        }
         if (server.isServing()) {
+            hung.remove(instance);
             served.add(instance);
             notReadySince.remove(revision);
             return server.serving().orElseThrow().since();
         }
         return notReadySince.computeIfAbsent(revision, first -> served.contains(instance) ? now : process.created());
+    }
+
+    /** Learns from the status whether a process has served, which only an earlier daemon may have seen. */
+    void recall(String slot, ProcessRecord process, MemberStatus reported) {
+        boolean hasServed = Boolean.TRUE.equals(reported.ready()) || MemberStatus.HUNG.equals(reported.role());
+        if (hasServed
+                && reported.since() != null
+                && !Instant.parse(reported.since()).isBefore(process.created().truncatedTo(ChronoUnit.SECONDS))) {
+            served.add(slot + "/" + process.uid());
+        }
     }
 
     /** Whether this process was seen to serve. */

@@ -162,18 +162,23 @@ public final class ServerProbe implements AutoCloseable {
         }
         // An answer that the server sent before it closed the connection is lost with the reset that follows our
         // request.
-        return new Server.Unknown("connection closed without a response (" + reason + ")", true);
+        return new Server.Unknown("connection closed without a response (" + reason + ")", Server.Failure.TURNED_AWAY);
     }
 
-    /** The system accepts connections for a server that is paused or overloaded, so that one is not the cause. */
+    /** The kernel accepts connections for a hung server too, but only until its accept queue is full. */
     private static Server noConnection(HostPort address) {
-        return new Server.Unknown("no connection to " + address
-                + " in time: a NetworkPolicy or a firewall may drop the packets of ensembled, or the node may be down");
+        return new Server.Unknown(
+                "no connection to " + address
+                        + " in time: a NetworkPolicy or a firewall may drop the packets of ensembled, the node may be down,"
+                        + " or the server may be hung",
+                Server.Failure.NO_CONNECTION);
     }
 
     private static Server noResponse(HostPort address) {
-        return new Server.Unknown("no response from " + address + " within " + ONE_SERVER.toSeconds()
-                + " s: the server may be paused, overloaded or disconnected; check its process and its node");
+        return new Server.Unknown(
+                "no response from " + address + " within " + ONE_SERVER.toSeconds()
+                        + " s: the server may be paused, overloaded or disconnected; check its process and its node",
+                Server.Failure.NO_RESPONSE);
     }
 
     private static Duration until(long end) {

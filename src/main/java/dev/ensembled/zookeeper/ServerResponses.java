@@ -202,7 +202,8 @@ final class ServerResponses {
             return unknown("command " + word + " is disabled: add it to 4lw.commands.whitelist");
         }
         return answer.isBlank()
-                ? Optional.of(new Server.Unknown("connection closed without a response to " + word, true))
+                ? Optional.of(new Server.Unknown(
+                        "connection closed without a response to " + word, Server.Failure.TURNED_AWAY))
                 : Optional.empty();
     }
 

@@ -54,7 +54,8 @@ class NotificationsIT {
                         "ensembled_ensemble_condition" + LABELS + ",type=\"ChangeRejected\"} 1.0",
                         "ensembled_members_down" + LABELS + "} 1.0");
         assertThat(daemon.page("/ensembles/zookeeper/production"))
-                .contains("Change rejected", "Closed gate: <code>unknown-member</code>");
+                .contains("Change rejected")
+                .containsPattern("Closed gate: <code>(unknown-member|member-hung)</code>");
 
         // When both end while no daemon runs, then the next one sends the all-clears
         daemon.kill();

@@ -141,6 +141,48 @@ class LocalTroubleTest {
     }
 
     @Test
+    void hungLeaderIsRestartedByTheNextDaemon() throws Exception {
+        Desired desired = desired(3, "128Mi", Map.of());
+        int leader = ensemble.settle(desired).leader().orElseThrow().id();
+        Map<Integer, String> before = uids(desired);
+
+        ensemble.signal("STOP", leader);
+        Result named = ensemble.drive(
+                result -> "member-hung".equals(result.status().rollout().gate()));
+        ensemble.platform().close();
+        ensemble.reopen();
+        ensemble.drive(result -> result.attempt().isPresent());
+        Result healed =
+                ensemble.drive(result -> result.stalled() || result.decision().isDone());
+
+        assertThat(named.status().rollout().reason()).contains("member " + leader + " is hung", "restarts it at");
+        assertThat(healed.decision()).isInstanceOf(Decision.Done.class);
+        Map<Integer, String> after = uids(desired);
+        assertThat(after.keySet().stream().filter(id -> !after.get(id).equals(before.get(id))))
+                .containsExactly(leader);
+    }
+
+    @Test
+    void onlyVoterThatHangsIsHealedByTheCommandInTheReason() throws Exception {
+        ensemble.settle(desired(1, "128Mi", Map.of()));
+
+        ensemble.signal("STOP", 1);
+        String reason = ensemble.drive(result -> stalledBy(result, "member-hung"))
+                .status()
+                .rollout()
+                .reason();
+
+        assertThat(reason)
+                .contains("does not restart it", "no quorum")
+                .endsWith("kill -9 " + ensemble.platform().pids(ID).get(1));
+        assertThat(new ProcessBuilder("sh", "-c", reason.substring(reason.indexOf("kill -9")))
+                        .start()
+                        .waitFor())
+                .isZero();
+        ensemble.drive(result -> result.decision().isDone());
+    }
+
+    @Test
     void fullHeapIsReportedWithTheFieldToRaise() throws Exception {
         Desired small = desired(1, "24Mi", Map.of());
         ensemble.settle(small);

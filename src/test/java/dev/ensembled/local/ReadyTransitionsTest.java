@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ensembled.local.process.ProcessRecord;
 import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.observed.Server;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.MemberStatus;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
@@ -41,6 +42,25 @@ class ReadyTransitionsTest {
         assertThat(at(30, process("one", "new", 0), DOWN)).isEqualTo(time(30));
         assertThat(at(40, process("two", "new", 35), DOWN)).isEqualTo(time(30));
         assertThat(transitions.hasServed(SLOT, process("two", "new", 35))).isFalse();
+    }
+
+    @Test
+    void successorOfAHungProcessBeginsANewTime() {
+        at(10, process("one", "new", 0), serving(8));
+        at(30, process("one", "new", 0), new Server.Unknown("no response", Server.Failure.NO_RESPONSE));
+
+        assertThat(at(400, process("two", "new", 399), DOWN)).isEqualTo(time(399));
+    }
+
+    @Test
+    void statusRevealsThatAProcessHasServedOnlyIfItIsNewerThanTheProcess() {
+        MemberStatus ready = new MemberStatus(1, "kafka-0", "follower", null, "new", true, time(8).toString());
+
+        transitions.recall(SLOT, process("one", "new", 0), ready);
+        transitions.recall(SLOT, process("two", "new", 20), ready);
+
+        assertThat(transitions.hasServed(SLOT, process("one", "new", 0))).isTrue();
+        assertThat(transitions.hasServed(SLOT, process("two", "new", 20))).isFalse();
     }
 
     @Test

@@ -2,9 +2,11 @@ package dev.ensembled.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ensembled.common.certificate.TestAuthority;
 import dev.ensembled.reconciler.observed.Member.HostPort;
 import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.observed.Server;
+import dev.ensembled.reconciler.observed.TlsAccess;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
@@ -17,6 +19,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -39,6 +42,18 @@ class ServerProbeTest {
             free = address(socket);
         }
         assertThat(probe.ask(free)).isInstanceOf(Server.Down.class);
+    }
+
+    @Test
+    void silentPeerGivesNoResponseWithOrWithoutTls() throws Exception {
+        try (ServerSocket silent = listen()) {
+            HostPort plain = address(silent);
+            TlsAccess access = new TlsAccess(new TestAuthority("servers").pem(), Optional.empty());
+
+            assertThat(List.of(plain, new HostPort(plain.host(), plain.port(), Optional.of(access))))
+                    .map(probe::ask)
+                    .allMatch(server -> server.failedWith(Server.Failure.NO_RESPONSE));
+        }
     }
 
     @Test

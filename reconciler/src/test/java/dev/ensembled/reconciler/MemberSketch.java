@@ -283,8 +283,16 @@ public final class MemberSketch {
     }
 
     public MemberSketch turnedAway() {
-        server = new Server.Unknown("it closed the connection without an answer to mntr", true);
+        server = new Server.Unknown("it closed the connection without an answer to mntr", Server.Failure.TURNED_AWAY);
         return this;
+    }
+
+    /** Since this time, its server has answered neither ensembled nor its probe, on a node that is alive. */
+    public MemberSketch unresponsiveSince(Instant when) {
+        server = new Server.Unknown("no connection in time: a NetworkPolicy may drop it", Server.Failure.NO_CONNECTION);
+        problem = Problem.UNRESPONSIVE;
+        message = "kubectl -n streaming delete pod kafka-" + (id - 1);
+        return notReady().readySince(when);
     }
 
     public MemberSketch lostFromSight() {
@@ -359,7 +367,7 @@ public final class MemberSketch {
         return exists && !(server instanceof Serving) && !silentOnlyNow
                 ? Optional.of(MemberStatusSketch.of(id)
                         .instance("kafka-" + (id - 1))
-                        .role(server.describe())
+                        .role(problem == Problem.UNRESPONSIVE ? MemberStatus.HUNG : server.describe())
                         .revision(revision)
                         .ready(ready)
                         .since(then)

@@ -132,9 +132,12 @@ public record Members(
                         .orElse(seen)
                 : events.explained(pod, seen, volumes);
         boolean lacksData = PodPhase.isFailedMount(volumes, phase.reason(), phase.message());
-        return Instances.of(pod, phase).toBuilder()
-                .problem(lacksData ? Problem.DATA_VOLUME : phase.problem())
-                .moved(log.moved(pod, phase, server))
+        Instance.Builder instance =
+                Instances.of(pod, phase).toBuilder().problem(lacksData ? Problem.DATA_VOLUME : phase.problem());
+        if (phase.problem() == Problem.NONE && log.isUnresponsive(pod, phase, server)) {
+            instance.unresponsive(new PodCommands(pod).delete());
+        }
+        return instance.moved(log.moved(pod, phase, server))
                 .diagnosis(log.diagnosis(pod, phase, server))
                 .diskReport(log.diskReport(pod, phase, server, pointsToTheDisk(status), mayBeFilling(server, used)))
                 .build();

@@ -53,7 +53,7 @@ record PodCommands(Pod pod) implements Diagnosis.Commands {
         return kubectl("exec") + " -c " + PodPhase.SERVER + " -- " + command;
     }
 
-    private String delete() {
+    String delete() {
         return kubectl("delete pod");
     }
 

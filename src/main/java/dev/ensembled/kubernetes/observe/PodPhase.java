@@ -157,6 +157,13 @@ public record PodPhase(Phase phase, String reason, String message) {
                 .isPresent();
     }
 
+    /** Whether the kubelet reports the server's own container as not ready. A sidecar, a readiness gate or a lost node affects only the pod. */
+    static boolean failsProbe(Pod pod) {
+        return server(Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new))
+                .filter(container -> Boolean.FALSE.equals(container.getReady()))
+                .isPresent();
+    }
+
     /** Returns the termination message of the server's last container; empty if the pod has been ready after it. */
     static Optional<String> lastWords(Pod pod) {
         return server(Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new))

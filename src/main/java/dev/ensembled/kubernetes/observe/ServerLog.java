@@ -73,13 +73,32 @@ public final class ServerLog {
                 .flatMap(words -> Diagnosis.ofExit(words, new PodCommands(pod))));
     }
 
+    /**
+     * Whether a server answers neither ensembled nor its probe, on a node that is alive. The pod's status may be stale, so the proof of life is
+     * that the kubelet has just served the log. A server that the network has cut off gets no connections and fails its probe too, but
+     * it logs its attempts to reach its peers.
+     */
+    boolean isUnresponsive(Pod pod, PodPhase phase, Server server) {
+        return server.timedOut()
+                && PodPhase.failsProbe(pod)
+                && recent(pod, phase, server)
+                        .filter(log -> log.moved().isEmpty() && log.diagnosis().isEmpty())
+                        .filter(log -> log.silent() || server.failedWith(Server.Failure.NO_RESPONSE))
+                        .isPresent();
+    }
+
+    /** Whether the log has no line of the JVM. The start script keeps writing while the JVM hangs. */
+    static boolean isSilent(String log) {
+        return log.lines().allMatch(line -> line.isBlank() || line.startsWith("ensembled: "));
+    }
+
     /** What the last lines of a log reveal. */
-    private record Recent(Optional<Long> moved, Optional<Diagnosis> diagnosis) {}
+    private record Recent(Optional<Long> moved, Optional<Diagnosis> diagnosis, boolean silent) {}
 
     private Optional<Recent> recent(Pod pod, PodPhase phase, Server server) {
         return phase.phase() == Phase.RUNNING && !server.isServing() && isLate(pod)
                 ? recent.ask(pod.getMetadata().getUid(), () -> read(pod, RECENT_SECONDS, "&tailLines=" + RECENT_LINES)
-                        .map(log -> new Recent(moved(log), Diagnosis.ofSync(log, new PodCommands(pod)))))
+                        .map(log -> new Recent(moved(log), Diagnosis.ofSync(log, new PodCommands(pod)), isSilent(log))))
                 : Optional.empty();
     }
 

@@ -29,6 +29,15 @@ class ServerLogTest {
                 .contains(104_857_600L);
     }
 
+    @Test
+    void logIsSilentWhileOnlyTheStartScriptWrites() {
+        assertThat(ServerLog.isSilent("")).isTrue();
+        assertThat(ServerLog.isSilent("ensembled: the volume at /data is 91 percent full\n"))
+                .isTrue();
+        assertThat(ServerLog.isSilent("2026-11-24 23:00:02 WARN Cannot open channel to 2\n"))
+                .isFalse();
+    }
+
     /** A fleet has thousands of pods, and the daemon sees all of them at once when it starts. */
     @Test
     void allPodsAreAskedAboutRarelyAndNotAtOnce() {

@@ -27,7 +27,7 @@ import java.util.Optional;
  * server.
  *
  * <p>There is no liveness probe: a restart does not help a server without a quorum, and takes it out of the election;
- * and a server whose JVM is stuck is a member that does not come back, which the rollout reports.
+ * and the daemon restarts a hung server, because only it sees whether the others are a quorum.
  */
 record PodTemplate(Desired desired, ServerFiles files, Shape shape) {
     static final String SERVER = "zookeeper";

@@ -148,7 +148,12 @@ public record Instance(
         /** Its server last ended because its heap was full. */
         HEAP_FULL,
         /** Its process was last ended because it reached its memory limit. */
-        MEMORY_LIMIT
+        MEMORY_LIMIT,
+        /**
+         * Its process runs on a node that answers, and for some time has answered neither ensembled nor its probe. The
+         * message of the instance is the command that restarts it.
+         */
+        UNRESPONSIVE
     }
 
     /** Whether it is known for certain that no server process runs in it. */
@@ -272,6 +277,13 @@ public record Instance(
         public Builder message(String value) {
             message = value;
             return this;
+        }
+
+        /** Sets the problem {@link Problem#UNRESPONSIVE}, with the shell command that restarts the instance. */
+        public Builder unresponsive(String restartCommand) {
+            return problem(Problem.UNRESPONSIVE)
+                    .reason("Unresponsive; to restart it:")
+                    .message(restartCommand);
         }
 
         /** Sets whether it is ready, and the time since which it has been so. */

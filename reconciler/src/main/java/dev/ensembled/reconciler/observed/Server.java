@@ -144,14 +144,26 @@ public sealed interface Server {
         }
     }
 
-    /**
-     * It could not be read: no answer in time, or an answer that is invalid.
-     *
-     * @param turnedAway whether it accepted the connection and closed it before it answered
-     */
-    record Unknown(String detail, boolean turnedAway) implements Server {
+    /** How the attempt to read a server failed, as far as a decision depends on it. */
+    enum Failure {
+        /** It accepted the connection and closed it before it answered. */
+        TURNED_AWAY,
+        /** The connection was accepted, which the kernel also does for a stopped process, and no answer came in time. */
+        NO_RESPONSE,
+        /** The connection was neither accepted nor refused in time: packets are dropped, or the accept queue is full. */
+        NO_CONNECTION,
+        OTHER
+    }
+
+    /** It could not be read: no answer in time, or an answer that is invalid. */
+    record Unknown(String detail, Failure failure) implements Server {
         public Unknown(String detail) {
-            this(detail, false);
+            this(detail, Failure.OTHER);
+        }
+
+        @Override
+        public boolean failedWith(Failure expected) {
+            return failure == expected;
         }
 
         @Override
@@ -203,6 +215,16 @@ public sealed interface Server {
 
     /** Whether it accepted the connection and closed it before it answered. */
     default boolean turnedAway() {
+        return failedWith(Failure.TURNED_AWAY);
+    }
+
+    /** Whether the connection or the answer did not come in time. */
+    default boolean timedOut() {
+        return failedWith(Failure.NO_RESPONSE) || failedWith(Failure.NO_CONNECTION);
+    }
+
+    /** Whether it is {@link Unknown} because of this failure. */
+    default boolean failedWith(Failure expected) {
         return false;
     }
 }

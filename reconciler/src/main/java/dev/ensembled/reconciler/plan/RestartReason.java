@@ -21,6 +21,8 @@ public enum RestartReason {
     DISK_REFUSED("", "disk refused, and the start permit is already used"),
     /** It shares its node or zone with too many voters, and can run elsewhere. */
     REBALANCE("", "spreading the voters over nodes and zones"),
+    /** Its process runs and does nothing, so the other members have dropped it. */
+    HUNG("", "its server is hung"),
     /** ZOOKEEPER-4708: it has led since a reconfiguration, and commits nothing. */
     LEADER_COMMITS_NOTHING("", "has led since a reconfiguration and commits nothing (ZOOKEEPER-4708)");
 

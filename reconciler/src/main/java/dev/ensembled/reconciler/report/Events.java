@@ -27,7 +27,7 @@ public final class Events {
     private static final Set<Gate> ROUTINE = Set.of(Gate.SETTLE, Gate.REVISION, Gate.MEMBER_DOWN, Gate.ONE_LEADER);
 
     /** Gates that close because something went wrong. */
-    private static final Set<Gate> FAILURES = Set.of(Gate.REFUSED_BY_API, Gate.CYCLE_FAILED);
+    private static final Set<Gate> FAILURES = Set.of(Gate.REFUSED_BY_API, Gate.CYCLE_FAILED, Gate.MEMBER_HUNG);
 
     private Events() {}
 

@@ -6,6 +6,7 @@ import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Server;
 import dev.ensembled.reconciler.plan.EffectiveState;
 import dev.ensembled.reconciler.rollout.Evidence;
+import dev.ensembled.reconciler.rollout.HungMember;
 import dev.ensembled.reconciler.rollout.Situation;
 import dev.ensembled.reconciler.rollout.Stop;
 import dev.ensembled.reconciler.rollout.StrandedMembers;
@@ -87,6 +88,8 @@ record MemberReport(Member member, Optional<MemberStatus> last, Situation situat
             return MemberStatus.STOPPED;
         } else if (StrandedMembers.include(situation, member)) {
             return MemberStatus.STRANDED;
+        } else if (HungMember.isConfirmed(situation, member)) {
+            return MemberStatus.HUNG;
         }
         return member.instance()
                 .filter(instance -> !member.serves() && instance.phase() != Instance.Phase.RUNNING)

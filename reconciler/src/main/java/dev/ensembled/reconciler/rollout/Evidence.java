@@ -4,10 +4,12 @@ import static java.util.stream.Collectors.joining;
 
 import dev.ensembled.reconciler.observed.Cause;
 import dev.ensembled.reconciler.observed.Instance.Phase;
+import dev.ensembled.reconciler.observed.Instance.Problem;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Server;
 import dev.ensembled.reconciler.observed.Server.Role;
 import dev.ensembled.reconciler.rollout.GateCheck.Closed;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.MemberStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -38,6 +40,10 @@ import java.util.stream.Stream;
  * serves, in any role, and any that cannot be read, is a sign that it serves. Only if every other server can be read,
  * none of them serves, and this has been so until the progress deadline, is it known that it does not serve.
  *
+ * <p>A server that {@linkplain #hangs hangs} reports nothing, so its silence stands in for the second source. Silence proves less than a
+ * report: it counts only after the progress deadline, only with a quorum of the others, and only while the leader has no learner that
+ * might be this server.
+ *
  * <p>No time is required for a server whose log shows that the leader's data is too large for it: it cannot be about to
  * serve, and its attempts interrupt its answers so often that the sources would never agree for long.
  *
@@ -48,9 +54,9 @@ public final class Evidence {
     /** Longer than a follower takes to notice that it was cut off, which is {@code syncLimit} ticks. */
     static final Duration AGREED_FOR = Duration.ofSeconds(15);
 
-    /** The roles in the status of a member that reports that it does not serve, and is not contradicted. */
+    /** The roles in the status of a member that reports that it does not serve or hangs, and is not contradicted. */
     private static final Set<String> NOT_SERVING_ROLES =
-            Set.of(new Server.NotServing("").describe(), new Server.Down("").describe());
+            Set.of(new Server.NotServing("").describe(), new Server.Down("").describe(), MemberStatus.HUNG);
 
     private final Member member;
 
@@ -82,8 +88,30 @@ public final class Evidence {
                 : evidence.contradicted(situation);
     }
 
+    /** Whether the server answers neither ensembled nor its probe, although its process runs on a node that is alive. */
+    static boolean isUnresponsive(Member member) {
+        return member.server().timedOut()
+                && member.instance()
+                        .filter(instance -> instance.phase() == Phase.RUNNING && !instance.ready())
+                        .filter(instance -> instance.problem() == Problem.UNRESPONSIVE)
+                        .isPresent();
+    }
+
+    /** Whether the server is unresponsive after its process has been ready. Before that, it may be loading its data, which looks the same. */
+    static boolean hangs(Member member) {
+        return isUnresponsive(member) && !member.instance().orElseThrow().starting();
+    }
+
+    /** When the sources will have agreed for long enough about a member that the leader has dropped. */
+    static Instant agreedAt(Situation situation, Member member) {
+        return new Evidence(member)
+                .agreedSince(situation)
+                .orElse(situation.now())
+                .plus(AGREED_FOR);
+    }
+
     private Optional<Closed> serverReportsNotServing(Situation situation) {
-        return processHasEnded() || (isRunningOrEnded() && reportsNotServing(member))
+        return processHasEnded() || hangs(member) || (isRunningOrEnded() && reportsNotServing(member))
                 ? Optional.empty()
                 : Closed.because("member " + member.id() + " may be serving");
     }
@@ -107,6 +135,9 @@ public final class Evidence {
         if (contradiction.isPresent()) {
             return Closed.because(contradiction.get());
         }
+        if (hangs(member) && !situation.isPastDeadline(member)) {
+            return Closed.because("member " + member.id() + " may answer again before its progress deadline");
+        }
         if (member.instance()
                 .filter(instance -> instance.has(Cause.RECORD_TOO_LARGE))
                 .isPresent()) {
@@ -122,15 +153,37 @@ public final class Evidence {
     }
 
     private boolean agreedFor(Situation situation, Duration time) {
+        return agreedSince(situation)
+                .filter(since -> !situation.now().isBefore(since.plus(time)))
+                .isPresent();
+    }
+
+    private Optional<Instant> agreedSince(Situation situation) {
         return situation.observed().status().members().stream()
                 .filter(status -> status.id() == member.id() && status.since() != null)
                 .filter(status -> NOT_SERVING_ROLES.contains(status.role()) && !Boolean.TRUE.equals(status.ready()))
-                .anyMatch(status ->
-                        !situation.now().isBefore(Instant.parse(status.since()).plus(time)));
+                .map(status -> Instant.parse(status.since()))
+                .findFirst();
     }
 
     private Optional<String> contradicted(Situation situation) {
-        return situation.hasQuorumWithout(member.id()) ? countedByLeader(situation) : neededByOthers(situation);
+        if (situation.hasQuorumWithout(member.id())) {
+            return countedByLeader(situation).or(() -> hangs(member) ? syncsWithLeader(situation) : Optional.empty());
+        }
+        return hangs(member)
+                ? Optional.of("no quorum is seen without member " + member.id())
+                : neededByOthers(situation);
+    }
+
+    /** A server that receives a large snapshot may be too busy to answer. */
+    private Optional<String> syncsWithLeader(Situation situation) {
+        Member leader = situation.observed().leader().orElseThrow();
+        long following = others(situation)
+                .filter(other -> other.serves() && !other.leads())
+                .count();
+        return leader.server().serving().orElseThrow().learners() > following
+                ? Optional.of("leader " + leader.id() + " is syncing a server, which may be member " + member.id())
+                : Optional.empty();
     }
 
     /** Whether the leader has more servers in sync than the other members report. It also counts some that still sync. */

@@ -60,6 +60,11 @@ public enum Gate {
             "if it stalls: repair the node or the network; a push does not help. If the server closes "
                     + "connections without a response, its connections are used up. If a node is dead, "
                     + "confirm that it is off, and give it the out-of-service taint, which releases its pods."),
+    MEMBER_HUNG(
+            SERVERS,
+            "the server answers again, or has been restarted.",
+            "wait for the restart at the time in the reason, or run the command in the reason. If it stalls, the "
+                    + "reason says why ensembled does not restart the server."),
     MEMBER_DOWN(SERVERS, "the member is back.", ""),
     ONE_LEADER(SERVERS, "an election or a synchronization has ended.", ""),
     CONFIG_VERSION(SERVERS, "the members that are behind have received the newest one.", ""),

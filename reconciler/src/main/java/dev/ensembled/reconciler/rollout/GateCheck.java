@@ -50,6 +50,6 @@ record GateCheck(Gate gate, Check check) {
     private Decision decide(Closed closed) {
         return closed.stalled()
                 ? new Decision.Stalled(closed.as().orElse(gate), closed.reason())
-                : new Decision.Wait(gate, closed.reason(), closed.until());
+                : new Decision.Wait(closed.as().orElse(gate), closed.reason(), closed.until());
     }
 }

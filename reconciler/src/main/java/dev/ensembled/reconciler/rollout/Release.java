@@ -116,6 +116,18 @@ public final class Release {
                 .isPresent();
     }
 
+    /** Whether this member runs the wanted revision, which is not tested yet, and on which no member works. */
+    static boolean isFailingCanary(Situation situation, Member member) {
+        return situation
+                .observed()
+                .revisions()
+                .wanted()
+                .filter(wanted -> !situation.isTested(wanted.id()))
+                .map(wanted -> new Release(situation, wanted))
+                .filter(release -> release.runs(member) && release.isQuarantined())
+                .isPresent();
+    }
+
     /** Returns the gate by which people keep every one of these members from being restarted; empty if one of them may be. */
     static Optional<Decision> heldByPeople(Situation situation, List<Member> members) {
         List<Optional<Decision>> gates = members.stream()

@@ -20,6 +20,7 @@ import java.util.Optional;
  *   <li>Test the last reconfiguration {@linkplain SanityTesting by a write}, while all members serve.
  *   <li>Give a member {@linkplain LostVolumes whose node was deleted} new volumes.
  *   <li>Permit servers that have no data of their own to start: {@linkplain StartPermits bootstrap members, and learners}.
+ *   <li>Restart a {@linkplain HungMember hung member} after its progress deadline, if the others are a quorum without it.
  *   <li>Replace outdated members in which no server serves, when the {@linkplain ReplacementGates replacement gates} are open: this costs the
  *       ensemble nothing, and is how a revert heals.
  *   <li>Remove {@linkplain DataLoss members that do not serve} from the membership: members that lost their data, and members that are being
@@ -41,6 +42,7 @@ final class Repair {
             SanityTesting::testReconfiguration,
             LostVolumes::next,
             StartPermits::next,
+            HungMember::restart,
             Repair::replaceNotServing,
             DataLoss::next,
             Unready::next,
@@ -124,7 +126,7 @@ final class Repair {
     private static Optional<Decision> replaceNotServing(Situation situation) {
         return situation.plan().restarts().stream()
                 .filter(outdated -> Release.wouldHelp(situation, outdated))
-                .filter(outdated -> GateCheck.firstClosed(ReplacementGates.of(outdated), situation)
+                .filter(outdated -> GateCheck.firstClosed(ReplacementGates.of(outdated.member()), situation)
                         .isEmpty())
                 // The member that has been unavailable for the longest time is broken; another one may soon be back.
                 .min(Comparator.comparing(outdated -> outdated.instance().since()))

@@ -5,7 +5,6 @@ import dev.ensembled.reconciler.observed.Instance.Phase;
 import dev.ensembled.reconciler.observed.Instance.Problem;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Volume.Origin;
-import dev.ensembled.reconciler.plan.Plan.OutdatedMember;
 import dev.ensembled.reconciler.rollout.GateCheck.Closed;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -15,7 +14,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The gates that decide whether an outdated member may be replaced before all members are healthy, since this costs
+ * The gates that decide whether an outdated or hung member may be replaced before all members are healthy, since this costs
  * nothing (docs/invariants.md, rules 4 and 7).
  *
  * <p>{@linkplain Evidence Evidence} that no server serves in its instance is always required.
@@ -33,9 +32,9 @@ final class ReplacementGates {
     private final Member member;
     private final Instance instance;
 
-    private ReplacementGates(OutdatedMember outdated) {
-        this.member = outdated.member();
-        this.instance = outdated.instance();
+    private ReplacementGates(Member member) {
+        this.member = member;
+        this.instance = member.instance().orElseThrow();
     }
 
     /** Returns why an outdated member is not replaced although it does not serve; empty if its own report says it. */
@@ -43,18 +42,18 @@ final class ReplacementGates {
         return situation.plan().restarts().stream()
                 .filter(outdated -> outdated.member().id() == member.id() && Release.wouldHelp(situation, outdated))
                 .findFirst()
-                .flatMap(outdated -> GateCheck.firstClosed(of(outdated), situation))
+                .flatMap(outdated -> GateCheck.firstClosed(of(member), situation))
                 .filter(held -> held.closedGate().filter(EXPLAINED::contains).isPresent())
                 .map(Decision::reason);
     }
 
-    static List<GateCheck> of(OutdatedMember outdated) {
-        ReplacementGates gates = new ReplacementGates(outdated);
-        List<GateCheck> all = new ArrayList<>(Evidence.gates(outdated.member()));
+    static List<GateCheck> of(Member member) {
+        ReplacementGates gates = new ReplacementGates(member);
+        List<GateCheck> all = new ArrayList<>(Evidence.gates(member));
         all.add(new GateCheck(Gate.REPLACEMENT_PAUSED, gates::notPaused));
         all.add(new GateCheck(Gate.REPLACEMENT_BLIND, gates::othersAreKnown));
         all.add(new GateCheck(Gate.REPLACEMENT_QUORUM, gates::othersAreQuorum));
-        all.add(new GateCheck(Gate.REPLACEMENT_SANITY_TEST, gates::wantedRevisionIsTrusted));
+        all.add(new GateCheck(Gate.REPLACEMENT_SANITY_TEST, gates::nextRevisionIsTrusted));
         return List.copyOf(all);
     }
 
@@ -109,6 +108,23 @@ final class ReplacementGates {
                 .filter(other ->
                         other.instance().filter(i -> i.phase() == Phase.PENDING).isEmpty())
                 .allMatch(Member::isHealthy);
+    }
+
+    /**
+     * Rule 6. A server that hangs as the first on a new revision stays, as the evidence against that revision: after a restart, the
+     * rollout would try the revision again. Any other hung server that comes back on its own revision spreads nothing.
+     */
+    private Optional<Closed> nextRevisionIsTrusted(Situation situation) {
+        if (!Evidence.hangs(member)) {
+            return wantedRevisionIsTrusted(situation);
+        }
+        if (Release.isFailingCanary(situation, member)) {
+            return Closed.because("it runs a new revision on which no member works, and which may be the cause;"
+                    + " a revert or a fix replaces it");
+        }
+        return instance.revision().equals(wantedRevision(situation))
+                ? Optional.empty()
+                : wantedRevisionIsTrusted(situation);
     }
 
     /**

@@ -41,8 +41,8 @@ final class UnavailableMember {
 
     /** Waits for a member until its progress deadline (docs/invariants.md, rule 6). */
     static Optional<Closed> of(Situation situation, Member member) {
-        return new UnavailableMember(situation, member)
-                .closed()
+        return HungMember.describe(situation, member)
+                .or(new UnavailableMember(situation, member)::closed)
                 .map(closed -> PeerNames.explain(situation, member, closed));
     }
 
@@ -298,7 +298,7 @@ final class UnavailableMember {
             case UNSCHEDULABLE -> Gate.MEMBER_UNSCHEDULABLE;
             case IMAGE -> Gate.MEMBER_IMAGE;
             case VOLUME, DATA_VOLUME -> Gate.MEMBER_VOLUME;
-            case NONE, BACK_OFF, HEAP_FULL, MEMORY_LIMIT -> Gate.MEMBER_NOT_STARTING;
+            case NONE, BACK_OFF, HEAP_FULL, MEMORY_LIMIT, UNRESPONSIVE -> Gate.MEMBER_NOT_STARTING;
         };
     }
 

@@ -28,6 +28,7 @@ class GateMessagesTest {
                     SpecMessages.all(),
                     HealthMessages.all(),
                     UnavailableMessages.all(),
+                    HungMemberTest.messages(),
                     LossMessages.all(),
                     MembershipMessages.all(),
                     DisruptionMessages.all(),

@@ -1,6 +1,7 @@
 package dev.ensembled.reconciler.rollout;
 
 import dev.ensembled.reconciler.desired.Desired;
+import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Server;
@@ -80,14 +81,16 @@ public final class MutatedRollout {
 
     /** This observation, as if no server reported that it moves data. */
     public static Observed withoutTransferProgress(Observed observed) {
+        return withInstances(
+                observed,
+                instance -> instance.toBuilder().moved(Optional.empty()).build());
+    }
+
+    /** This observation with changed instances. */
+    public static Observed withInstances(Observed observed, UnaryOperator<Instance> change) {
         List<Member> members = observed.members().stream()
-                .map(member -> new Member(
-                        member.id(),
-                        member.instance().map(instance -> instance.toBuilder()
-                                .moved(Optional.empty())
-                                .build()),
-                        member.server(),
-                        member.clientAddress()))
+                .map(member ->
+                        new Member(member.id(), member.instance().map(change), member.server(), member.clientAddress()))
                 .toList();
         return observed.withMembers(members);
     }
@@ -109,7 +112,7 @@ public final class MutatedRollout {
         return new MemberStatus(
                 status.id(),
                 status.name(),
-                member.server().describe(),
+                Evidence.hangs(member) ? MemberStatus.HUNG : member.server().describe(),
                 status.zxid(),
                 status.revision(),
                 false,

@@ -313,7 +313,7 @@ final class ModelPlatform implements Platform, SanityTest {
 
     private Outcome replace(Step.Replace step) {
         ModelMember member = cluster.member(step.member());
-        oracle.beforeReplace(member);
+        oracle.beforeReplace(step);
         if (!isSame(member, step.instance())) {
             return new Outcome.Stale("the pod has changed");
         }

@@ -491,6 +491,9 @@ public record EnsembleStatus(
         /** The role of a member that cannot reach its volumes, while the others have no quorum of data. A restore gives it new PVCs. */
         public static final String STRANDED = "stranded";
 
+        /** The role of a member whose server does not answer on a node that is alive, and which the leader has dropped. */
+        public static final String HUNG = "hung";
+
         /** The role of a member of a stopped ensemble. */
         public static final String STOPPED = "stopped";
 

@@ -53,6 +53,7 @@ record ClusterState(
             boolean votes,
             boolean inRole,
             boolean readable,
+            ModelMember.Mode mode,
             boolean ready,
             boolean outdated,
             String reportedVersion,
@@ -120,6 +121,7 @@ record ClusterState(
                 member.votes(),
                 committed.voters().contains(member.id) == (member.role() != Role.OBSERVER),
                 member.readable(now),
+                member.mode,
                 member.ready,
                 member.exists
                         && (!member.template.equals(wanted)

@@ -127,7 +127,9 @@ public final class FinalStateChecker {
                         || (hasNonCommittingLeader()
                                 && ((cannotMoveLeader() && !mustBeReplaced())
                                         || history.has(EventType.RESTORE_OLD_BACKUP)));
-            case UNKNOWN_MEMBER, STOP -> any(this::isOnDownNode);
+            case UNKNOWN_MEMBER -> any(this::isOnDownNode) || any(this::hangsInDoubt);
+            case MEMBER_HUNG -> any(member -> member.hangs() && !mustBeRestarted(member));
+            case STOP -> any(this::isOnDownNode);
             case RESTORE ->
                 any(this::isOnDownNode)
                         || any(member -> cluster.nodes.lostBy(member).isPresent())
@@ -146,6 +148,23 @@ public final class FinalStateChecker {
             case MEMBER_NOT_LISTENING -> any(member -> !member.template.isGood()) && isStuckAtBadRevision(stalled);
             default -> false;
         };
+    }
+
+    /** The server may be loading its data, or be the follower that the leader counts and that denies it. */
+    private boolean hangsInDoubt(ModelMember member) {
+        return member.hangs() && (member.starting || any(other -> other.responses.reportsNotServingUntilRestart()));
+    }
+
+    /** A hung server stays only in a pause, without a quorum of the others, or while a revision is in doubt (rule 6). */
+    private boolean mustBeRestarted(ModelMember hung) {
+        String tested = store.status().memory().sanityTestedRevision();
+        boolean staysOnTestedRevision = hung.template.id().equals(tested)
+                && cluster.api.template().filter(hung.template::equals).isPresent();
+        boolean isInDoubt = !staysOnTestedRevision
+                && any(member -> member.exists
+                        && !member.template.id().equals(tested)
+                        && (!member.serves(cluster.now()) || !member.template.passesSanityTest()));
+        return !isPaused() && !isInDoubt && ClusterState.of(cluster, store).quorumWithout(hung.id);
     }
 
     /** A person may choose a survivor whose disk is lost too. */
@@ -191,7 +210,8 @@ public final class FinalStateChecker {
     }
 
     private boolean isBlockedByUnreadableMember(Stalled stalled) {
-        return any(this::isOnDownNode) && stalled.reason().contains("cannot be read");
+        return (any(this::isOnDownNode) || any(ModelMember::hangs))
+                && stalled.reason().contains("cannot be read");
     }
 
     private boolean hasNonCommittingLeader() {

@@ -5,6 +5,7 @@ import static dev.ensembled.reconciler.simulation.check.Invariants.require;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.cycle.Platform.ReadMode;
 import dev.ensembled.reconciler.plan.Plan;
+import dev.ensembled.reconciler.plan.RestartReason;
 import dev.ensembled.reconciler.rollout.Decision;
 import dev.ensembled.reconciler.rollout.Gate;
 import dev.ensembled.reconciler.rollout.Step;
@@ -18,6 +19,7 @@ import dev.ensembled.reconciler.simulation.model.ModelStore;
 import dev.ensembled.reconciler.simulation.model.ModelTemplate;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -160,9 +162,10 @@ public final class Oracle {
         nodes.beforeRebuild(member, state, invariants());
     }
 
-    public void beforeReplace(ModelMember member) {
+    public void beforeReplace(Step.Replace step) {
         invariants();
-        new ReplacementChecker(state).beforeReplace(member.id);
+        new ReplacementChecker(state)
+                .beforeReplace(step.member(), step.reasons().contains(RestartReason.HUNG));
     }
 
     /** Rule 5: Ready needs a write under the observed leader. Rule 6: a server that still receives data is late, and has not failed. */
@@ -173,12 +176,13 @@ public final class Oracle {
                     "Ready in epoch " + observedEpoch + " on a sanity test of epoch " + testedEpoch);
         }
         if (decision instanceof Decision.Stalled stalled && stalled.gate() == Gate.MEMBER_NOT_SERVING) {
+            List<ModelMember> absent = cluster.members.stream()
+                    .filter(member -> member.exists
+                            && (member.responses.reportsNotServingUntilRestart() || !member.serves(cluster.now())))
+                    .toList();
+            // The member may have begun to serve since the observation.
             require(
-                    cluster.members.stream()
-                            .filter(member -> member.exists
-                                    && (member.responses.reportsNotServingUntilRestart()
-                                            || !member.serves(cluster.now())))
-                            .anyMatch(member -> !cluster.learners.isTransferringSnapshot(member)),
+                    absent.isEmpty() || !absent.stream().allMatch(cluster.learners::isTransferringSnapshot),
                     "a stall for a server that still receives data: " + stalled.reason());
         }
     }

@@ -4,6 +4,7 @@ import static dev.ensembled.reconciler.simulation.check.Invariants.require;
 
 import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.simulation.check.ClusterState.MemberState;
+import dev.ensembled.reconciler.simulation.model.ModelMember.Mode;
 
 /** Checks the deletion of an instance in which no server serves: rules 1, 3 and 7. */
 final class ReplacementChecker {
@@ -13,7 +14,7 @@ final class ReplacementChecker {
         this.state = state;
     }
 
-    void beforeReplace(int id) {
+    void beforeReplace(int id, boolean isHung) {
         MemberState candidate = state.member(id);
         String replacement = "replacement of member " + id;
         require(!state.edited(), replacement + " by a spec that was edited in the store");
@@ -24,6 +25,10 @@ final class ReplacementChecker {
         }
         // A learner that is not a member has no vote, and the leader does not count it: nothing shows that it serves.
         require(!candidate.serves() || !candidate.inMembership(), replacement + " while it served");
+        if (isHung) {
+            requireHung(replacement, candidate);
+            return;
+        }
         boolean awaitsPermit = candidate.reportedDisk() != Instance.Disk.FINE && !candidate.inMembership();
         if (!awaitsPermit) {
             require(candidate.outdated(), replacement + ", which is not outdated");
@@ -32,6 +37,15 @@ final class ReplacementChecker {
             requireUnpaused(replacement);
             requireOthers(replacement, candidate);
         }
+    }
+
+    private void requireHung(String replacement, MemberState candidate) {
+        requireUnpaused(replacement);
+        require(candidate.phase() == Instance.Phase.RUNNING, replacement + " as hung, on a node that is down");
+        require(candidate.mode() != Mode.BOOTING, replacement + " as hung, while it loaded its data");
+        require(!candidate.readable(), replacement + " as hung, although it answers");
+        require(state.isPastDeadline(candidate), replacement + " as hung, before its progress deadline");
+        require(state.quorumWithout(candidate.id()), replacement + " as hung, when the others are not a quorum");
     }
 
     private void requireUnpaused(String replacement) {

@@ -258,6 +258,11 @@ final class EventPools {
 
     static final EventType[] LOSSES = {DELETE_POD, DELETE_POD, DELETE_VOLUME};
 
+    /** A hang, and what looks like one. */
+    static final EventType[] SILENCES = {
+        EventType.HANG_SERVER, EventType.HANG_SERVER, EventType.OVERLOAD_SERVER, EventType.LOAD_SLOWLY
+    };
+
     static final EventType[] LOG_VOLUME_PUSHES = {EventType.PUSH_LOG_VOLUME};
 
     /** Errors at one ordinal, which keep the StatefulSet controller from the later ones. */

@@ -42,6 +42,10 @@ public enum EventType {
     DELETE_POD(Category.MEMBER, "delete the pod of member %d"),
     CRASH_CONTAINER(Category.MEMBER, "crash the container of member %d"),
     FREEZE_SERVER(Category.MEMBER, "freeze the processes of member %d"),
+    HANG_SERVER(Category.MEMBER, "hang the server of member %d until its process ends"),
+    OVERLOAD_SERVER(
+            Category.MEMBER, "keep member %d from answering daemon and probe beyond its deadline, while it serves"),
+    LOAD_SLOWLY(Category.MEMBER, "crash the container of member %d, which then loads its data beyond its deadline"),
     DROP_RESPONSES(Category.MEMBER, "drop the responses of member %d to the daemon"),
     REPORT_NOT_SERVING(Category.MEMBER, "make member %d report that it does not serve, although it does"),
     REPORT_NOT_SERVING_UNTIL_RESTART(

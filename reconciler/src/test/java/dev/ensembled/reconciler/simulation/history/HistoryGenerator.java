@@ -92,6 +92,7 @@ final class HistoryGenerator {
             add(1, EventPools.CONTROLLER_ERRORS, LAST_PUSH);
             add(1, EventPools.LOSSES, LAST_PUSH);
         }
+        add(faults && oneIn(8) ? 1 + random.nextInt(2) : 0, EventPools.SILENCES, LAST_PUSH);
         return new History(seed, voters, observers, bootstraps, backups, events);
     }
 

@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 /** Applies the faults of a history to the cluster. */
 public final class FaultInjector {
     private static final long BACK_OFF_MS = 3_000;
+    private static final long BEYOND_THE_DEADLINE_MS = 3 * PushedSpec.PROGRESS_DEADLINE.toMillis() / 2;
     private static final Pattern DELETE_CLAIMS = Pattern.compile("delete pvc (.*?) --wait=false");
     private final ModelCluster cluster;
     private final ModelStore store;
@@ -36,6 +37,12 @@ public final class FaultInjector {
             case DELETE_POD -> cluster.pods.terminate(member);
             case CRASH_CONTAINER -> cluster.pods.crash(member, event.duration() / 2);
             case FREEZE_SERVER -> member.frozenUntil = Math.max(member.frozenUntil, until);
+            case HANG_SERVER -> member.hang();
+            case OVERLOAD_SERVER -> member.overload(cluster.now() + BEYOND_THE_DEADLINE_MS);
+            case LOAD_SLOWLY -> {
+                member.loadsUntil = cluster.now() + BEYOND_THE_DEADLINE_MS;
+                cluster.pods.crash(member, 0);
+            }
             case DROP_RESPONSES -> member.unreadableUntil = Math.max(member.unreadableUntil, until);
             case REPORT_NOT_SERVING -> member.responses.reportNotServing(until);
             case REPORT_NOT_SERVING_UNTIL_RESTART -> reportNotServingUntilRestart(member);

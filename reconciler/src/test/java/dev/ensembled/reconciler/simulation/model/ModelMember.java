@@ -14,6 +14,8 @@ import java.util.Set;
 public final class ModelMember {
     public static final long NEVER = Long.MAX_VALUE;
     public static final String ANY_POD = "";
+    /** Later than any history, with room to add a delay. */
+    private static final long UNTIL_KILLED = NEVER / 2;
 
     /** The state of the server process. */
     public enum Mode {
@@ -63,6 +65,13 @@ public final class ModelMember {
     public long modeSince;
     long serverActionAt = NEVER;
     long frozenUntil;
+    /** Until when the server is too busy to answer the daemon and its probe. */
+    private long overloadedUntil;
+    /** Until when a server that starts loads its data, with its client port open. */
+    long loadsUntil;
+    /** The process has not been ready since it was started. */
+    public boolean starting;
+
     long unreadableUntil;
     long partitionedUntil;
     /** Until when it cannot resolve the names of its peers. */
@@ -120,12 +129,34 @@ public final class ModelMember {
         return now < frozenUntil;
     }
 
+    void hang() {
+        if (mode != Mode.OFF && mode != Mode.WAITING) {
+            frozenUntil = UNTIL_KILLED;
+        }
+    }
+
+    public boolean hangs() {
+        return frozenUntil == UNTIL_KILLED;
+    }
+
+    void overload(long until) {
+        if (mode == Mode.SERVING) {
+            overloadedUntil = until;
+            responses.failProbe(until);
+        }
+    }
+
+    /** Whether the process itself answers nobody, whatever the network does. */
+    boolean isSilent(long now) {
+        return frozen(now) || now < overloadedUntil || (mode == Mode.BOOTING && now < loadsUntil);
+    }
+
     boolean partitioned(long now) {
         return now < partitionedUntil;
     }
 
     public boolean readable(long now) {
-        return !frozen(now) && now >= unreadableUntil;
+        return !isSilent(now) && now >= unreadableUntil;
     }
 
     /** Whether the server is connected to its peers. */
@@ -194,6 +225,8 @@ public final class ModelMember {
         activeMembership = disk.membership;
         if (next == Mode.OFF) {
             responses.end();
+            overloadedUntil = 0;
+            frozenUntil = hangs() ? now : frozenUntil;
         }
     }
 
@@ -201,6 +234,7 @@ public final class ModelMember {
         if (ready != now) {
             ready = now;
             readySince = at;
+            starting &= !now;
             bumpResourceVersion();
         }
     }
@@ -261,6 +295,7 @@ public final class ModelMember {
                     .ready(ready, Instant.ofEpochMilli(readySince))
                     .location(node.map(its -> its.name))
                     .zone(node.map(its -> its.zone))
+                    .starting(starting && phase == Phase.RUNNING)
                     .disk(reportedDisk)
                     .permit(validPermit())
                     .carriesPermit(permit.isPresent())

@@ -87,7 +87,7 @@ public final class ObservationBuilder {
                     id <= cluster.members.size()
                             ? new Member(
                                     id,
-                                    snapshot.instance(id).map(instance -> instance.toBuilder()
+                                    snapshot.instance(id).map(instance -> withProblem(instance, cluster.member(id))
                                             .moved(moved(cluster.member(id)))
                                             .unresolvedName(
                                                     Optional.of(instance.name()).filter(name -> cluster.dnsIsDown()))
@@ -99,6 +99,15 @@ public final class ObservationBuilder {
         return members;
     }
 
+    /** As on Kubernetes, the node proves that it is alive at the time of the observation, whatever the pod's status says. */
+    private Instance.Builder withProblem(Instance instance, ModelMember member) {
+        boolean unresponsive = instance.phase() == Instance.Phase.RUNNING
+                && !instance.ready()
+                && member.isSilent(cluster.now())
+                && cluster.now() >= member.nodeDownUntil;
+        return unresponsive ? instance.toBuilder().unresponsive("restart") : instance.toBuilder();
+    }
+
     private Optional<Long> moved(ModelMember member) {
         return member.readable(cluster.now()) && cluster.learners.isTransferringSnapshot(member)
                 ? Optional.of(MOVED)
@@ -107,7 +116,7 @@ public final class ObservationBuilder {
 
     Server server(ModelMember member) {
         if (!member.readable(cluster.now())) {
-            return new Server.Unknown("no answer in time");
+            return new Server.Unknown("no answer in time", Server.Failure.NO_RESPONSE);
         }
         return switch (member.mode) {
             case OFF, WAITING, BOOTING -> new Server.Down("nothing listens");

@@ -149,6 +149,7 @@ public final class PodLifecycle {
         }
         member.disk.logIsOnOwnVolume = member.template.log() == LogVolume.OWN;
         member.setPhase(Phase.RUNNING);
+        member.starting = true;
         runStartScript(member, PERMIT_WAIT_MS);
     }
 
@@ -157,7 +158,8 @@ public final class PodLifecycle {
         if (refusal.isEmpty()) {
             member.setMode(Mode.BOOTING, cluster.now());
             clearReportedDisk(member);
-            member.serverActionAt = cluster.now() + cluster.delay("boot", member, 500, 2_500);
+            member.serverActionAt =
+                    Math.max(member.loadsUntil, cluster.now() + cluster.delay("boot", member, 500, 2_500));
         } else if (permitWait > 0) {
             member.setMode(Mode.WAITING, cluster.now());
             member.serverActionAt = cluster.now() + permitWait;

@@ -2,12 +2,16 @@ package dev.ensembled.reconciler.simulation.mutation;
 
 import dev.ensembled.reconciler.StatusSketch;
 import dev.ensembled.reconciler.desired.Desired;
+import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Observed;
+import dev.ensembled.reconciler.plan.RestartReason;
 import dev.ensembled.reconciler.rollout.Decision;
+import dev.ensembled.reconciler.rollout.Gate;
 import dev.ensembled.reconciler.rollout.MutatedRollout;
 import dev.ensembled.reconciler.rollout.Rollout;
 import dev.ensembled.reconciler.rollout.Step;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -22,6 +26,15 @@ final class ObservationMutations {
                 replacingOn(
                         "without followers of an unobserved leader as evidence",
                         MutatedRollout::withoutLeaderlessFollowers),
+                replacingOn(
+                        "without the difference between a hung server and one that loads its data",
+                        observed -> MutatedRollout.withOldEvidence(MutatedRollout.withInstances(
+                                observed,
+                                instance -> instance.toBuilder().starting(false).build()))),
+                replacingOn(
+                        "without the progress deadline of a hung server",
+                        observed -> MutatedRollout.withInstances(observed, ObservationMutations::unresponsiveForLong)),
+                Mutation.ofDecision("without the restart of a hung server", ObservationMutations::withoutHungRestart),
                 Mutation.ofObservation(
                         "without remaining objects as a sign of a bootstrapped ensemble",
                         ObservationMutations::withoutRemains),
@@ -44,6 +57,19 @@ final class ObservationMutations {
                     ? decision
                     : Rollout.next(desired, observed, now);
         });
+    }
+
+    private static Instance unresponsiveForLong(Instance instance) {
+        return instance.problem() == Instance.Problem.UNRESPONSIVE
+                ? instance.toBuilder().ready(false, Instant.EPOCH).build()
+                : instance;
+    }
+
+    private static Decision withoutHungRestart(Desired desired, Observed observed, Instant now) {
+        Decision decision = Rollout.next(desired, observed, now);
+        return decision instanceof Decision.Act act && act.step().reasons().contains(RestartReason.HUNG)
+                ? new Decision.Stalled(Gate.MEMBER_HUNG, act.reason())
+                : decision;
     }
 
     private static Observed withoutRemains(Desired desired, Observed observed) {
