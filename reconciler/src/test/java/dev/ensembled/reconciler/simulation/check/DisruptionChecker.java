@@ -51,7 +51,11 @@ final class DisruptionChecker {
         movedToBadRevision.removeIf(id -> isGoodRevision(cluster.member(id).template) || !counts(id, state));
         // A member without data starts at no revision, so it shows nothing of this one.
         boolean hasData = member.reportedDisk == Instance.Disk.FINE;
+        // The sanity test does not run while a member hangs, so it cannot have shown that a revision refuses clients.
+        boolean couldNotBeTested = member.hangs()
+                && cluster.api.template().orElseGet(store::template).isGood();
         if (hasData
+                && !couldNotBeTested
                 && isGoodRevision(member.template)
                 && !isGoodRevision(cluster.api.template().orElseGet(store::template))) {
             movedToBadRevision.add(member.id);

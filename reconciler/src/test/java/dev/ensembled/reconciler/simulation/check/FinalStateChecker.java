@@ -150,9 +150,11 @@ public final class FinalStateChecker {
         };
     }
 
-    /** The server may be loading its data, or be the follower that the leader counts and that denies it. */
+    /** For all that the daemon sees, the server may be loading its data, or be the one that the leader counts or syncs. */
     private boolean hangsInDoubt(ModelMember member) {
-        return member.hangs() && (member.starting || any(other -> other.responses.reportsNotServingUntilRestart()));
+        boolean leaderHasAnother =
+                any(other -> other.responses.reportsNotServingUntilRestart() || other.mode == ModelMember.Mode.SYNCING);
+        return member.hangs() && (member.starting || leaderHasAnother);
     }
 
     /** A hung server stays only in a pause, without a quorum of the others, or while a revision is in doubt (rule 6). */
