@@ -133,7 +133,7 @@ class HungMemberTest {
     @Test
     void serverAtItsConnectionLimitOrOnALostNodeIsNotHung() {
         assertStalls(hung(TOO_LONG_AGO).member(2).turnedAway().scene(), Gate.UNKNOWN_MEMBER, "cannot be read");
-        assertStalls(hung(TOO_LONG_AGO).member(2).lostFromSight().scene(), Gate.UNKNOWN_MEMBER, "Repair node");
+        assertStalls(hung(TOO_LONG_AGO).member(2).lostFromSight().scene(), Gate.UNKNOWN_MEMBER, "node-2");
     }
 
     @Test
