@@ -259,7 +259,7 @@ data:
     }
   start-purge.sh: |
     # Keeps snapshots and transaction logs within their volumes. Sourced by start.sh, which sets the variables.
-    # The size comes from the file system and not from the spec, so that growing a volume does not change the pod template.
+    # A volume is as large as its file system or as the spec says, whichever is less: some provisioners do not enforce sizes.
     # shellcheck shell=bash disable=SC2154
 
     # ZooKeeper's defaults for snapSizeLimitInKb and preAllocSize.
@@ -281,6 +281,12 @@ data:
 
     is_purge_enabled() { is_positive "$(setting autopurge.purgeInterval)"; }
 
+    # Prints the size in KiB that the spec gives the "data" or "log" volume; fails if it is not known.
+    requested_kb() {
+        local bytes
+        bytes=$(cat "$sizes_dir/$1-bytes" 2>/dev/null) && is_positive "$bytes" && echo $((bytes / 1024))
+    }
+
     # ZooKeeper keeps at least three snapshots.
     retained_snapshots() {
         local count
@@ -291,13 +297,14 @@ data:
     # Prints the lines for zoo.cfg that make ZooKeeper take a snapshot before the logs outgrow their volume. The user's settings
     # are kept. Without purging, more snapshots would only take more space.
     snapshot_settings() {
-        local limit preallocation blocks block_bytes
+        local limit preallocation blocks block_bytes requested
         if ! is_purge_enabled; then return; fi
         limit=$(setting snapSizeLimitInKb)
         preallocation=$(setting preAllocSize)
         if [ -z "$limit" ] && read -r blocks block_bytes < <(stat -f -c '%b %S' "$log_dir") && is_positive "$blocks"; then
-            # A purge keeps the log before each retained snapshot, and the current log.
             limit=$((blocks * block_bytes / 1024))
+            if requested=$(requested_kb log) && ((requested < limit)); then limit=$requested; fi
+            # A purge keeps the log before each retained snapshot, and the current log.
             limit=$((limit * RETAINED_LOGS_PERCENT / 100 / ($(retained_snapshots) + 1)))
             if ((limit < MIN_LIMIT_KB)); then limit=$MIN_LIMIT_KB; fi
             # ZooKeeper counts preallocated space as written, and may take a snapshot at half the limit. With a limit that is too
@@ -354,13 +361,22 @@ data:
             log_message "purged ${#obsolete[@]} old snapshots and transaction logs to free space"
     }
 
+    # Snapshots and logs count against the smaller volume, since purging early does no harm.
+    is_filling() {
+        local data log used
+        if [ -n "$(volumes_filled_to $PURGE_PERCENT)" ]; then return 0; fi
+        data=$(requested_kb data) && log=$(requested_kb log) &&
+            read -r used _ < <(du -skc "$data_dir/version-2" "$log_dir/version-2" 2>/dev/null | tail -n 1) &&
+            ((used * 100 >= PURGE_PERCENT * (data < log ? data : log)))
+    }
+
     purge_when_filling() {
         local count snapshots
         if ! is_purge_enabled; then return; fi
         count=$(retained_snapshots)
         while sleep 1; do
             snapshots=("$data_dir"/version-2/snapshot.*)
-            if ((${#snapshots[@]} > count)) && [ -n "$(volumes_filled_to $PURGE_PERCENT)" ]; then purge "$count" || true; fi
+            if ((${#snapshots[@]} > count)) && is_filling; then purge "$count" || true; fi
         done
     }
   start-server.sh: |
@@ -493,6 +509,7 @@ data:
     readonly conf_dir=${ENSEMBLED_CONF:-/conf}
     readonly permit_file=${ENSEMBLED_START_PERMIT:-/ensembled-start-permit}/start-permit
     readonly super_digest_file=${ENSEMBLED_SUPER:-/ensembled-super}/digest
+    readonly sizes_dir=${ENSEMBLED_SIZES:-/ensembled-sizes}
     readonly users_dir=${ENSEMBLED_USERS:-/ensembled-users}
     readonly error_log=${ENSEMBLED_LOGS:-/logs}/troubles.log
     readonly heap_full_marker=${error_log%/*}/heap-full
@@ -735,7 +752,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 4a125a0019
+    ensembled.dev/applied: 9ce283bdf1
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -743,7 +760,7 @@ metadata:
     app.kubernetes.io/instance: dev
     app.kubernetes.io/managed-by: ensembled
     app.kubernetes.io/name: zookeeper
-  name: dev-config-1d9f59fba7
+  name: dev-config-2152cf09b2
   namespace: zookeeper
 ---
 apiVersion: v1
@@ -832,13 +849,33 @@ spec:
       app.kubernetes.io/managed-by: ensembled
   unhealthyPodEvictionPolicy: AlwaysAllow
 ---
+apiVersion: v1
+data:
+  data-bytes: "1073741824"
+  log-bytes: "1073741824"
+kind: ConfigMap
+metadata:
+  annotations:
+    argocd.argoproj.io/compare-options: IgnoreExtraneous
+    argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
+    ensembled.dev/applied: a6cbf3ce1f
+    kustomize.toolkit.fluxcd.io/prune: disabled
+    kustomize.toolkit.fluxcd.io/reconcile: disabled
+  labels:
+    app.kubernetes.io/component: config
+    app.kubernetes.io/instance: dev
+    app.kubernetes.io/managed-by: ensembled
+    app.kubernetes.io/name: zookeeper
+  name: dev-config-sizes
+  namespace: zookeeper
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: eb23374536
+    ensembled.dev/applied: de0437fae5
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -865,12 +902,12 @@ spec:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "conf,logs,tmp"
-        ensembled.dev/aspect-config: 1d9f59fba7
+        ensembled.dev/aspect-config: 2152cf09b2
         ensembled.dev/aspect-credentials: b0efbbc430
         ensembled.dev/aspect-image: "4e34561843"
         ensembled.dev/aspect-jvm: a6eca8cdf4
         ensembled.dev/aspect-resources: 9daa716610
-        ensembled.dev/aspect-template: dd1a65aaf1
+        ensembled.dev/aspect-template: 2df4dc4545
         kustomize.toolkit.fluxcd.io/prune: disabled
         kustomize.toolkit.fluxcd.io/reconcile: disabled
       labels:
@@ -962,6 +999,9 @@ spec:
         - mountPath: /ensembled-start-permit
           name: ensembled-start-permit
           readOnly: true
+        - mountPath: /ensembled-sizes
+          name: ensembled-sizes
+          readOnly: true
         - mountPath: /ensembled-super
           name: ensembled-super
           readOnly: true
@@ -991,8 +1031,12 @@ spec:
       - emptyDir: {}
         name: tmp
       - configMap:
-          name: dev-config-1d9f59fba7
+          name: dev-config-2152cf09b2
         name: ensembled-config
+      - configMap:
+          name: dev-config-sizes
+          optional: true
+        name: ensembled-sizes
       - downwardAPI:
           items:
           - fieldRef:
@@ -1283,7 +1327,7 @@ data:
     }
   start-purge.sh: |
     # Keeps snapshots and transaction logs within their volumes. Sourced by start.sh, which sets the variables.
-    # The size comes from the file system and not from the spec, so that growing a volume does not change the pod template.
+    # A volume is as large as its file system or as the spec says, whichever is less: some provisioners do not enforce sizes.
     # shellcheck shell=bash disable=SC2154
 
     # ZooKeeper's defaults for snapSizeLimitInKb and preAllocSize.
@@ -1305,6 +1349,12 @@ data:
 
     is_purge_enabled() { is_positive "$(setting autopurge.purgeInterval)"; }
 
+    # Prints the size in KiB that the spec gives the "data" or "log" volume; fails if it is not known.
+    requested_kb() {
+        local bytes
+        bytes=$(cat "$sizes_dir/$1-bytes" 2>/dev/null) && is_positive "$bytes" && echo $((bytes / 1024))
+    }
+
     # ZooKeeper keeps at least three snapshots.
     retained_snapshots() {
         local count
@@ -1315,13 +1365,14 @@ data:
     # Prints the lines for zoo.cfg that make ZooKeeper take a snapshot before the logs outgrow their volume. The user's settings
     # are kept. Without purging, more snapshots would only take more space.
     snapshot_settings() {
-        local limit preallocation blocks block_bytes
+        local limit preallocation blocks block_bytes requested
         if ! is_purge_enabled; then return; fi
         limit=$(setting snapSizeLimitInKb)
         preallocation=$(setting preAllocSize)
         if [ -z "$limit" ] && read -r blocks block_bytes < <(stat -f -c '%b %S' "$log_dir") && is_positive "$blocks"; then
-            # A purge keeps the log before each retained snapshot, and the current log.
             limit=$((blocks * block_bytes / 1024))
+            if requested=$(requested_kb log) && ((requested < limit)); then limit=$requested; fi
+            # A purge keeps the log before each retained snapshot, and the current log.
             limit=$((limit * RETAINED_LOGS_PERCENT / 100 / ($(retained_snapshots) + 1)))
             if ((limit < MIN_LIMIT_KB)); then limit=$MIN_LIMIT_KB; fi
             # ZooKeeper counts preallocated space as written, and may take a snapshot at half the limit. With a limit that is too
@@ -1378,13 +1429,22 @@ data:
             log_message "purged ${#obsolete[@]} old snapshots and transaction logs to free space"
     }
 
+    # Snapshots and logs count against the smaller volume, since purging early does no harm.
+    is_filling() {
+        local data log used
+        if [ -n "$(volumes_filled_to $PURGE_PERCENT)" ]; then return 0; fi
+        data=$(requested_kb data) && log=$(requested_kb log) &&
+            read -r used _ < <(du -skc "$data_dir/version-2" "$log_dir/version-2" 2>/dev/null | tail -n 1) &&
+            ((used * 100 >= PURGE_PERCENT * (data < log ? data : log)))
+    }
+
     purge_when_filling() {
         local count snapshots
         if ! is_purge_enabled; then return; fi
         count=$(retained_snapshots)
         while sleep 1; do
             snapshots=("$data_dir"/version-2/snapshot.*)
-            if ((${#snapshots[@]} > count)) && [ -n "$(volumes_filled_to $PURGE_PERCENT)" ]; then purge "$count" || true; fi
+            if ((${#snapshots[@]} > count)) && is_filling; then purge "$count" || true; fi
         done
     }
   start-server.sh: |
@@ -1517,6 +1577,7 @@ data:
     readonly conf_dir=${ENSEMBLED_CONF:-/conf}
     readonly permit_file=${ENSEMBLED_START_PERMIT:-/ensembled-start-permit}/start-permit
     readonly super_digest_file=${ENSEMBLED_SUPER:-/ensembled-super}/digest
+    readonly sizes_dir=${ENSEMBLED_SIZES:-/ensembled-sizes}
     readonly users_dir=${ENSEMBLED_USERS:-/ensembled-users}
     readonly error_log=${ENSEMBLED_LOGS:-/logs}/troubles.log
     readonly heap_full_marker=${error_log%/*}/heap-full
@@ -1760,7 +1821,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 6c823bb431
+    ensembled.dev/applied: 1ff1b2fbfe
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -1768,7 +1829,7 @@ metadata:
     app.kubernetes.io/instance: production
     app.kubernetes.io/managed-by: ensembled
     app.kubernetes.io/name: zookeeper
-  name: production-config-860baba047
+  name: production-config-57cb1e1d18
   namespace: zookeeper
 ---
 apiVersion: v1
@@ -1857,13 +1918,33 @@ spec:
       app.kubernetes.io/managed-by: ensembled
   unhealthyPodEvictionPolicy: IfHealthyBudget
 ---
+apiVersion: v1
+data:
+  data-bytes: "10737418240"
+  log-bytes: "10737418240"
+kind: ConfigMap
+metadata:
+  annotations:
+    argocd.argoproj.io/compare-options: IgnoreExtraneous
+    argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
+    ensembled.dev/applied: e206c09bb5
+    kustomize.toolkit.fluxcd.io/prune: disabled
+    kustomize.toolkit.fluxcd.io/reconcile: disabled
+  labels:
+    app.kubernetes.io/component: config
+    app.kubernetes.io/instance: production
+    app.kubernetes.io/managed-by: ensembled
+    app.kubernetes.io/name: zookeeper
+  name: production-config-sizes
+  namespace: zookeeper
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 615f6816dc
+    ensembled.dev/applied: 47569d9166
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -1890,12 +1971,12 @@ spec:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "conf,logs,tmp"
-        ensembled.dev/aspect-config: 860baba047
+        ensembled.dev/aspect-config: 57cb1e1d18
         ensembled.dev/aspect-credentials: b0efbbc430
         ensembled.dev/aspect-image: "4e34561843"
         ensembled.dev/aspect-jvm: a6eca8cdf4
         ensembled.dev/aspect-resources: 9daa716610
-        ensembled.dev/aspect-template: fa2c753ffa
+        ensembled.dev/aspect-template: 6875ca6422
         kustomize.toolkit.fluxcd.io/prune: disabled
         kustomize.toolkit.fluxcd.io/reconcile: disabled
       labels:
@@ -1987,6 +2068,9 @@ spec:
         - mountPath: /ensembled-start-permit
           name: ensembled-start-permit
           readOnly: true
+        - mountPath: /ensembled-sizes
+          name: ensembled-sizes
+          readOnly: true
         - mountPath: /ensembled-super
           name: ensembled-super
           readOnly: true
@@ -2016,8 +2100,12 @@ spec:
       - emptyDir: {}
         name: tmp
       - configMap:
-          name: production-config-860baba047
+          name: production-config-57cb1e1d18
         name: ensembled-config
+      - configMap:
+          name: production-config-sizes
+          optional: true
+        name: ensembled-sizes
       - downwardAPI:
           items:
           - fieldRef:

@@ -247,7 +247,7 @@ data:
     }
   start-purge.sh: |
     # Keeps snapshots and transaction logs within their volumes. Sourced by start.sh, which sets the variables.
-    # The size comes from the file system and not from the spec, so that growing a volume does not change the pod template.
+    # A volume is as large as its file system or as the spec says, whichever is less: some provisioners do not enforce sizes.
     # shellcheck shell=bash disable=SC2154
 
     # ZooKeeper's defaults for snapSizeLimitInKb and preAllocSize.
@@ -269,6 +269,12 @@ data:
 
     is_purge_enabled() { is_positive "$(setting autopurge.purgeInterval)"; }
 
+    # Prints the size in KiB that the spec gives the "data" or "log" volume; fails if it is not known.
+    requested_kb() {
+        local bytes
+        bytes=$(cat "$sizes_dir/$1-bytes" 2>/dev/null) && is_positive "$bytes" && echo $((bytes / 1024))
+    }
+
     # ZooKeeper keeps at least three snapshots.
     retained_snapshots() {
         local count
@@ -279,13 +285,14 @@ data:
     # Prints the lines for zoo.cfg that make ZooKeeper take a snapshot before the logs outgrow their volume. The user's settings
     # are kept. Without purging, more snapshots would only take more space.
     snapshot_settings() {
-        local limit preallocation blocks block_bytes
+        local limit preallocation blocks block_bytes requested
         if ! is_purge_enabled; then return; fi
         limit=$(setting snapSizeLimitInKb)
         preallocation=$(setting preAllocSize)
         if [ -z "$limit" ] && read -r blocks block_bytes < <(stat -f -c '%b %S' "$log_dir") && is_positive "$blocks"; then
-            # A purge keeps the log before each retained snapshot, and the current log.
             limit=$((blocks * block_bytes / 1024))
+            if requested=$(requested_kb log) && ((requested < limit)); then limit=$requested; fi
+            # A purge keeps the log before each retained snapshot, and the current log.
             limit=$((limit * RETAINED_LOGS_PERCENT / 100 / ($(retained_snapshots) + 1)))
             if ((limit < MIN_LIMIT_KB)); then limit=$MIN_LIMIT_KB; fi
             # ZooKeeper counts preallocated space as written, and may take a snapshot at half the limit. With a limit that is too
@@ -342,13 +349,22 @@ data:
             log_message "purged ${#obsolete[@]} old snapshots and transaction logs to free space"
     }
 
+    # Snapshots and logs count against the smaller volume, since purging early does no harm.
+    is_filling() {
+        local data log used
+        if [ -n "$(volumes_filled_to $PURGE_PERCENT)" ]; then return 0; fi
+        data=$(requested_kb data) && log=$(requested_kb log) &&
+            read -r used _ < <(du -skc "$data_dir/version-2" "$log_dir/version-2" 2>/dev/null | tail -n 1) &&
+            ((used * 100 >= PURGE_PERCENT * (data < log ? data : log)))
+    }
+
     purge_when_filling() {
         local count snapshots
         if ! is_purge_enabled; then return; fi
         count=$(retained_snapshots)
         while sleep 1; do
             snapshots=("$data_dir"/version-2/snapshot.*)
-            if ((${#snapshots[@]} > count)) && [ -n "$(volumes_filled_to $PURGE_PERCENT)" ]; then purge "$count" || true; fi
+            if ((${#snapshots[@]} > count)) && is_filling; then purge "$count" || true; fi
         done
     }
   start-server.sh: |
@@ -481,6 +497,7 @@ data:
     readonly conf_dir=${ENSEMBLED_CONF:-/conf}
     readonly permit_file=${ENSEMBLED_START_PERMIT:-/ensembled-start-permit}/start-permit
     readonly super_digest_file=${ENSEMBLED_SUPER:-/ensembled-super}/digest
+    readonly sizes_dir=${ENSEMBLED_SIZES:-/ensembled-sizes}
     readonly users_dir=${ENSEMBLED_USERS:-/ensembled-users}
     readonly error_log=${ENSEMBLED_LOGS:-/logs}/troubles.log
     readonly heap_full_marker=${error_log%/*}/heap-full
@@ -724,7 +741,7 @@ metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: b70ce9ddeb
+    ensembled.dev/applied: 56957a3ec3
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -732,7 +749,7 @@ metadata:
     app.kubernetes.io/instance: kafka
     app.kubernetes.io/managed-by: ensembled
     app.kubernetes.io/name: zookeeper
-  name: kafka-config-92f94c6627
+  name: kafka-config-deb25a9648
   namespace: streaming
 ---
 apiVersion: v1
@@ -821,13 +838,33 @@ spec:
       app.kubernetes.io/managed-by: ensembled
   unhealthyPodEvictionPolicy: IfHealthyBudget
 ---
+apiVersion: v1
+data:
+  data-bytes: 21474836480
+  log-bytes: 5368709120
+kind: ConfigMap
+metadata:
+  annotations:
+    argocd.argoproj.io/compare-options: IgnoreExtraneous
+    argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
+    ensembled.dev/applied: 426103b66f
+    kustomize.toolkit.fluxcd.io/prune: disabled
+    kustomize.toolkit.fluxcd.io/reconcile: disabled
+  labels:
+    app.kubernetes.io/component: config
+    app.kubernetes.io/instance: kafka
+    app.kubernetes.io/managed-by: ensembled
+    app.kubernetes.io/name: zookeeper
+  name: kafka-config-sizes
+  namespace: streaming
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
-    ensembled.dev/applied: 922c06bb79
+    ensembled.dev/applied: 51c4fc036b
     kustomize.toolkit.fluxcd.io/prune: disabled
     kustomize.toolkit.fluxcd.io/reconcile: disabled
   labels:
@@ -854,12 +891,12 @@ spec:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "conf,logs,tmp"
-        ensembled.dev/aspect-config: 92f94c6627
+        ensembled.dev/aspect-config: deb25a9648
         ensembled.dev/aspect-credentials: b0efbbc430
         ensembled.dev/aspect-image: 96bbbf8281
         ensembled.dev/aspect-jvm: 7f99616fda
         ensembled.dev/aspect-resources: efa697f062
-        ensembled.dev/aspect-template: 1f37f3dc89
+        ensembled.dev/aspect-template: 3e1605f715
         kustomize.toolkit.fluxcd.io/prune: disabled
         kustomize.toolkit.fluxcd.io/reconcile: disabled
         prometheus.io/scrape: "true"
@@ -959,6 +996,9 @@ spec:
         - mountPath: /ensembled-start-permit
           name: ensembled-start-permit
           readOnly: true
+        - mountPath: /ensembled-sizes
+          name: ensembled-sizes
+          readOnly: true
         - mountPath: /ensembled-super
           name: ensembled-super
           readOnly: true
@@ -1004,8 +1044,12 @@ spec:
       - emptyDir: {}
         name: tmp
       - configMap:
-          name: kafka-config-92f94c6627
+          name: kafka-config-deb25a9648
         name: ensembled-config
+      - configMap:
+          name: kafka-config-sizes
+          optional: true
+        name: ensembled-sizes
       - downwardAPI:
           items:
           - fieldRef:

@@ -14,12 +14,13 @@ import dev.ensembled.e2e.harness.VolumeClaims;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The transaction log stays within a volume whose size is enforced. */
+/** The transaction log stays within its volume. */
 @Tag("long")
 class SmallVolumeIT {
     @RegisterExtension
@@ -61,6 +62,28 @@ class SmallVolumeIT {
             STAGE.awaitSettled(ensemble, commit);
             assertThat(ledger.missingFrom(ensemble.pods().addresses().values())).isEmpty();
         }
+    }
+
+    @Test
+    void volumeThatIsNotEnforcedStaysWithinItsRequestedSizeAndGrowsWithoutARestart() {
+        EnsembleFile file = STAGE.file("hostpath", 1).with("storage: {size: 128Mi}");
+        Ensemble ensemble = STAGE.create(file);
+        Map<String, String> pods = ensemble.pods().uids();
+
+        Ballast.overwrite(ensemble.clientAddress(), "/hot", 100_000, 3_000);
+
+        await("the logs are purged")
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> mebibytesUsed(ensemble.pod(0)), used -> used < 80);
+        STAGE.awaitSettled(ensemble, STAGE.push(file.with("storage: {size: 256Mi}")));
+        assertThat(ensemble.pods().uids()).isEqualTo(pods);
+        assertThat(STAGE.configMap("hostpath-config-sizes")).containsEntry("log-bytes", "268435456");
+    }
+
+    private static int mebibytesUsed(String pod) {
+        String du = TestCluster.kubectl("-n", STAGE.namespace(), "exec", pod, "--", "du", "-smc", "/data", "/datalog")
+                .run();
+        return Integer.parseInt(du.replaceAll("(?s).*\\n([0-9]+)\\ttotal.*", "$1"));
     }
 
     private static int percentUsed(String pod) {

@@ -74,7 +74,7 @@ class KubernetesHistoryIT extends StoreFixture {
         record(HISTORY);
         TestNamespace.await(
                 "the cache to have it",
-                () -> cluster.cache.read(new ObjectNames(id)).configMaps().size() == 2);
+                () -> cluster.cache.read(new ObjectNames(id)).configMaps().size() == 3);
 
         StoredEnsemble accepted = store.get(id).orElseThrow();
         List<ObjectState> states = platform()
@@ -84,8 +84,8 @@ class KubernetesHistoryIT extends StoreFixture {
 
         assertThat(states)
                 .filteredOn(object -> object.kind().equals("ConfigMap"))
-                .singleElement()
-                .satisfies(object -> {
+                .hasSize(2)
+                .allSatisfy(object -> {
                     assertThat(object.name()).startsWith(id.name() + "-config-");
                     assertThat(object.state()).isEqualTo(ObjectState.State.CURRENT);
                 });

@@ -356,7 +356,7 @@ class KubernetesObjectsIT extends FormedEnsembleFixture {
                         .filter(object -> object.kind().equals("ConfigMap"))
                         .map(ObjectState::state))
                 .as("new, hence not drifted")
-                .containsExactly(State.MISSING);
+                .containsExactly(State.MISSING, State.CURRENT);
         assertThat(object(seen, "StatefulSet/kafka").state()).isEqualTo(State.OUTDATED);
         platform.act(other, TestNamespace.apply(other, seen));
         assertThat(states(platform.observe(other, FORMED, ReadMode.FRESH)))
@@ -382,7 +382,8 @@ class KubernetesObjectsIT extends FormedEnsembleFixture {
                         .withLabels(names.selector())
                         .list()
                         .getItems())
-                .hasSize(1);
+                .as("the configuration and the sizes")
+                .hasSize(2);
     }
 
     private HasMetadata statefulSet() {

@@ -121,7 +121,7 @@ class KubernetesRemovalIT extends StoreFixture {
         at().delete();
 
         TestNamespace.await("the resource to go", () -> at().get() == null);
-        assertThat(owned()).isEqualTo(5);
+        assertThat(owned()).isEqualTo(6);
         store.accept(resource(SPEC), SYNCED);
         assertThat(store.get(id)).isPresent();
     }
@@ -135,7 +135,7 @@ class KubernetesRemovalIT extends StoreFixture {
         at().delete();
 
         TestNamespace.await("the resource to go", () -> at().get() == null);
-        assertThat(owned()).isEqualTo(5);
+        assertThat(owned()).isEqualTo(6);
     }
 
     private long claims() {

@@ -96,7 +96,7 @@ abstract class StoreFixture {
                 desired,
                 TestNamespace.apply(desired, platform.observe(desired, EnsembleStatus.empty(), ReadMode.FRESH)));
         assertThat(outcome).isInstanceOf(Outcome.Applied.class);
-        assertThat(owned()).isEqualTo(5);
+        assertThat(owned()).isEqualTo(6);
     }
 
     long owned() {

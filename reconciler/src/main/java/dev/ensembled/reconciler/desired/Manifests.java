@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ensembled.reconciler.spec.model.ServiceSpec;
+import dev.ensembled.reconciler.spec.model.StorageSpec;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -89,6 +90,7 @@ public record Manifests(List<HasMetadata> objects) {
         new NetworkRules(desired, shape.tls())
                 .policy(names, metadata(names, names.networkPolicy(), "network-policy"))
                 .ifPresent(policy -> objects.add(tree(policy)));
+        objects.add(tree(volumeSizes(names, desired.spec().storage())));
         objects.add(statefulSet(names, desired, files, shape));
         return objects.stream().map(Manifests::sealed).toList();
     }
@@ -138,6 +140,15 @@ public record Manifests(List<HasMetadata> objects) {
                 .withMetadata(metadata(names, name, "config"))
                 .withImmutable(true)
                 .withData(files)
+                .build();
+    }
+
+    /** The sizes are not in the immutable ConfigMap, whose name is in the pod template: expanding a volume must not restart a server. */
+    private static ConfigMap volumeSizes(ObjectNames names, StorageSpec storage) {
+        return new ConfigMapBuilder()
+                .withMetadata(metadata(names, names.volumeSizes(), "config"))
+                .addToData("data-bytes", Long.toString(storage.bytes(false)))
+                .addToData("log-bytes", Long.toString(storage.bytes(true)))
                 .build();
     }
 

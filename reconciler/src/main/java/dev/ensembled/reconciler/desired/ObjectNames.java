@@ -104,6 +104,11 @@ public record ObjectNames(EnsembleId id, Optional<AdoptSpec> adopted, SortedMap<
         return id.name() + "-config-";
     }
 
+    /** The ConfigMap with the sizes of the volumes. */
+    public String volumeSizes() {
+        return configMapPrefix() + "sizes";
+    }
+
     /** The ConfigMap with a copy of the released pod template. It has the prefix of those that are deleted when nothing needs them. */
     public String releasedTemplate() {
         return configMapPrefix() + "released";

@@ -35,6 +35,7 @@ record PodVolumes(ObjectNames ensemble, String configMap, LogVolume log) {
 
     private static final String START_PERMIT = "ensembled-start-permit";
     private static final String SUPER = "ensembled-super";
+    private static final String SIZES = "ensembled-sizes";
 
     /**
      * Snapshots and the transaction log are on volumes; a log without its own volume shares the volume of the
@@ -47,6 +48,7 @@ record PodVolumes(ObjectNames ensemble, String configMap, LogVolume log) {
         mounts.addAll(List.of(
                 readOnly(CONFIG, SCRIPTS),
                 readOnly(START_PERMIT, "/ensembled-start-permit"),
+                readOnly(SIZES, "/ensembled-sizes"),
                 readOnly(SUPER, "/ensembled-super")));
         return mounts;
     }
@@ -90,6 +92,12 @@ record PodVolumes(ObjectNames ensemble, String configMap, LogVolume log) {
         volumes.add(volume(CONFIG)
                 .withNewConfigMap()
                 .withName(configMap)
+                .endConfigMap()
+                .build());
+        volumes.add(volume(SIZES)
+                .withNewConfigMap()
+                .withName(ensemble.volumeSizes())
+                .withOptional(true)
                 .endConfigMap()
                 .build());
         volumes.add(volume(START_PERMIT)

@@ -21,6 +21,7 @@ public final class PossibleCause {
             Gate.ONE_LEADER,
             Gate.SANITY_TEST,
             Gate.MEMBER_CRASHING,
+            Gate.MEMBER_HUNG,
             Gate.MEMBER_NOT_LISTENING,
             Gate.MEMBER_NOT_SERVING,
             Gate.MEMBER_NOT_READY,

@@ -1,5 +1,5 @@
 # Keeps snapshots and transaction logs within their volumes. Sourced by start.sh, which sets the variables.
-# The size comes from the file system and not from the spec, so that growing a volume does not change the pod template.
+# A volume is as large as its file system or as the spec says, whichever is less: some provisioners do not enforce sizes.
 # shellcheck shell=bash disable=SC2154
 
 # ZooKeeper's defaults for snapSizeLimitInKb and preAllocSize.
@@ -21,6 +21,12 @@ is_positive() { [[ $1 =~ ^[1-9][0-9]{0,17}$ ]]; }
 
 is_purge_enabled() { is_positive "$(setting autopurge.purgeInterval)"; }
 
+# Prints the size in KiB that the spec gives the "data" or "log" volume; fails if it is not known.
+requested_kb() {
+    local bytes
+    bytes=$(cat "$sizes_dir/$1-bytes" 2>/dev/null) && is_positive "$bytes" && echo $((bytes / 1024))
+}
+
 # ZooKeeper keeps at least three snapshots.
 retained_snapshots() {
     local count
@@ -31,13 +37,14 @@ retained_snapshots() {
 # Prints the lines for zoo.cfg that make ZooKeeper take a snapshot before the logs outgrow their volume. The user's settings
 # are kept. Without purging, more snapshots would only take more space.
 snapshot_settings() {
-    local limit preallocation blocks block_bytes
+    local limit preallocation blocks block_bytes requested
     if ! is_purge_enabled; then return; fi
     limit=$(setting snapSizeLimitInKb)
     preallocation=$(setting preAllocSize)
     if [ -z "$limit" ] && read -r blocks block_bytes < <(stat -f -c '%b %S' "$log_dir") && is_positive "$blocks"; then
-        # A purge keeps the log before each retained snapshot, and the current log.
         limit=$((blocks * block_bytes / 1024))
+        if requested=$(requested_kb log) && ((requested < limit)); then limit=$requested; fi
+        # A purge keeps the log before each retained snapshot, and the current log.
         limit=$((limit * RETAINED_LOGS_PERCENT / 100 / ($(retained_snapshots) + 1)))
         if ((limit < MIN_LIMIT_KB)); then limit=$MIN_LIMIT_KB; fi
         # ZooKeeper counts preallocated space as written, and may take a snapshot at half the limit. With a limit that is too
@@ -94,12 +101,21 @@ purge() {
         log_message "purged ${#obsolete[@]} old snapshots and transaction logs to free space"
 }
 
+# Snapshots and logs count against the smaller volume, since purging early does no harm.
+is_filling() {
+    local data log used
+    if [ -n "$(volumes_filled_to $PURGE_PERCENT)" ]; then return 0; fi
+    data=$(requested_kb data) && log=$(requested_kb log) &&
+        read -r used _ < <(du -skc "$data_dir/version-2" "$log_dir/version-2" 2>/dev/null | tail -n 1) &&
+        ((used * 100 >= PURGE_PERCENT * (data < log ? data : log)))
+}
+
 purge_when_filling() {
     local count snapshots
     if ! is_purge_enabled; then return; fi
     count=$(retained_snapshots)
     while sleep 1; do
         snapshots=("$data_dir"/version-2/snapshot.*)
-        if ((${#snapshots[@]} > count)) && [ -n "$(volumes_filled_to $PURGE_PERCENT)" ]; then purge "$count" || true; fi
+        if ((${#snapshots[@]} > count)) && is_filling; then purge "$count" || true; fi
     done
 }

@@ -17,6 +17,7 @@ readonly previous_log_dir=${ENSEMBLED_FORMER_DATALOG:-/ensembled-former-datalog}
 readonly conf_dir=${ENSEMBLED_CONF:-/conf}
 readonly permit_file=${ENSEMBLED_START_PERMIT:-/ensembled-start-permit}/start-permit
 readonly super_digest_file=${ENSEMBLED_SUPER:-/ensembled-super}/digest
+readonly sizes_dir=${ENSEMBLED_SIZES:-/ensembled-sizes}
 readonly users_dir=${ENSEMBLED_USERS:-/ensembled-users}
 readonly error_log=${ENSEMBLED_LOGS:-/logs}/troubles.log
 readonly heap_full_marker=${error_log%/*}/heap-full

@@ -127,7 +127,7 @@ class ManifestsTest {
     void statefulSetIsAppliedLast() {
         assertThat(manifests(MINIMAL))
                 .extracting(HasMetadata::getKind)
-                .containsExactly("ConfigMap", "Service", "Service", "PodDisruptionBudget", "StatefulSet");
+                .containsExactly("ConfigMap", "Service", "Service", "PodDisruptionBudget", "ConfigMap", "StatefulSet");
     }
 
     @Test
@@ -307,7 +307,7 @@ class ManifestsTest {
                         desired,
                         new Shape(4, Map.of("data", new ClaimTemplate(5L << 30, null, Map.of())), "", LogVolume.SHARED))
                 .objects()
-                .get(4));
+                .get(5));
 
         assertThat(set.at("/spec/replicas").asInt()).isEqualTo(4);
         assertThat(set.at("/spec/volumeClaimTemplates/0/spec/resources/requests/storage")

@@ -23,7 +23,7 @@ class OptOutTest {
 
     @Test
     void everyObjectOptsOutOfArgoCdAndFlux() throws IOException {
-        assertThat(objects()).hasSize(5).allSatisfy(object -> assertThat(
+        assertThat(objects()).hasSize(6).allSatisfy(object -> assertThat(
                         object.getMetadata().getAnnotations())
                 .containsEntry("argocd.argoproj.io/sync-options", "Prune=false,Delete=false")
                 .containsEntry("argocd.argoproj.io/compare-options", "IgnoreExtraneous")
@@ -33,14 +33,14 @@ class OptOutTest {
 
     @Test
     void podsOptOutTooBecauseTheyLoseTheirOwnerDuringRecreation() throws IOException {
-        JsonNode annotations = CanonicalJson.tree(objects().get(4)).at("/spec/template/metadata/annotations");
+        JsonNode annotations = CanonicalJson.tree(objects().get(5)).at("/spec/template/metadata/annotations");
 
         assertThat(annotations.path("argocd.argoproj.io/sync-options").asText()).isEqualTo("Prune=false,Delete=false");
     }
 
     @Test
     void claimTemplatesStayUnchangedBecauseTheyAreImmutable() throws IOException {
-        JsonNode templates = CanonicalJson.tree(objects().get(4)).at("/spec/volumeClaimTemplates");
+        JsonNode templates = CanonicalJson.tree(objects().get(5)).at("/spec/volumeClaimTemplates");
 
         assertThat(templates).hasSize(2).allSatisfy(template -> assertThat(template.at("/metadata/annotations"))
                 .isEmpty());

@@ -38,7 +38,7 @@ class PodTemplateTest {
         ZooKeeperEnsemble resource = parsed.ensembles().get(0).resource();
         return CanonicalJson.tree(Manifests.of(Desired.of(resource.id(), resource.getSpec(), 1))
                         .objects()
-                        .get(4))
+                        .get(5))
                 .at("/spec/template");
     }
 

@@ -19,6 +19,7 @@ final class MountPaths {
             "/tmp",
             "/ensembled",
             "/ensembled-start-permit",
+            "/ensembled-sizes",
             "/ensembled-super",
             "/ensembled-tls",
             "/ensembled-stores");
