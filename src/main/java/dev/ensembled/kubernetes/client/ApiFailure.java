@@ -2,7 +2,7 @@ package dev.ensembled.kubernetes.client;
 
 import dev.ensembled.reconciler.cycle.ChangedMeanwhileException;
 import dev.ensembled.reconciler.cycle.Outcome;
-import dev.ensembled.reconciler.cycle.RefusedException;
+import dev.ensembled.reconciler.cycle.PlatformRejectionException;
 import dev.ensembled.reconciler.cycle.RetryLaterException;
 import dev.ensembled.reconciler.rollout.Gate;
 import io.fabric8.kubernetes.api.model.Status;
@@ -116,7 +116,7 @@ public record ApiFailure(KubernetesClientException cause) {
         if (isConflict()) {
             return new ChangedMeanwhileException(reason, cause);
         }
-        return refused() ? new RefusedException(reason, cause) : new RetryLaterException(reason, cause);
+        return refused() ? new PlatformRejectionException(reason, cause) : new RetryLaterException(reason, cause);
     }
 
     /** The message, with what to do if the daemon lacks a right. */

@@ -8,7 +8,7 @@ import dev.ensembled.common.LogKey;
 import dev.ensembled.kubernetes.client.ApiFailure;
 import dev.ensembled.kubernetes.client.ClusterCache;
 import dev.ensembled.reconciler.cycle.ChangedMeanwhileException;
-import dev.ensembled.reconciler.cycle.RefusedException;
+import dev.ensembled.reconciler.cycle.PlatformRejectionException;
 import dev.ensembled.reconciler.cycle.RetryLaterException;
 import dev.ensembled.reconciler.desired.CanonicalJson;
 import dev.ensembled.reconciler.desired.ObjectNames;
@@ -206,7 +206,7 @@ public final class Lifecycle implements AutoCloseable {
                 }
                 return done;
             });
-        } catch (RefusedException e) {
+        } catch (PlatformRejectionException e) {
             later(id, BLOCKED_AGAIN_SECONDS);
             store.publish(id, new EnsembleEvent(true, "TeardownBlocked", e.getMessage()));
             reports.refused(resource, e);

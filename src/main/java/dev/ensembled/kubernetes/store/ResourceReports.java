@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ensembled.common.LogEntry;
 import dev.ensembled.common.LogKey;
-import dev.ensembled.reconciler.cycle.RefusedException;
+import dev.ensembled.reconciler.cycle.PlatformRejectionException;
 import dev.ensembled.reconciler.desired.CanonicalJson;
 import dev.ensembled.reconciler.report.StatusReport;
 import dev.ensembled.reconciler.rollout.Decision;
@@ -28,7 +28,7 @@ record ResourceReports(Resources resources, LatestReadings readings, Clock clock
     }
 
     /** Reports that the ensemble of a deleted resource cannot be removed. */
-    void refused(GenericKubernetesResource resource, RefusedException refusal) {
+    void refused(GenericKubernetesResource resource, PlatformRejectionException refusal) {
         EnsembleStatus before = readings.status(resource);
         write(
                 resource,

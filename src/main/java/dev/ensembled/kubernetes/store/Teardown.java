@@ -8,7 +8,7 @@ import dev.ensembled.kubernetes.client.FreshObjects;
 import dev.ensembled.kubernetes.client.Precondition;
 import dev.ensembled.reconciler.accept.SourceState;
 import dev.ensembled.reconciler.cycle.Outcome;
-import dev.ensembled.reconciler.cycle.RefusedException;
+import dev.ensembled.reconciler.cycle.PlatformRejectionException;
 import dev.ensembled.reconciler.desired.ObjectNames;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -53,7 +53,7 @@ public record Teardown(KubernetesClient client) {
      * the resource is checked, and deleted by their UID: those of another ensemble that gets the name later are not touched.
      *
      * @param isStillWanted whether exactly this resource still exists, is being deleted, and its ensemble has to be removed
-     * @throws RefusedException if the API server refuses to delete the volumes
+     * @throws PlatformRejectionException if the API server refuses to delete the volumes
      */
     boolean proceed(ObjectNames names, GenericKubernetesResource resource, BooleanSupplier isStillWanted) {
         return objectsAreGone(names, isStillWanted)
@@ -71,7 +71,7 @@ public record Teardown(KubernetesClient client) {
         }
         Outcome outcome = claims.delete(names, read);
         if (!outcome.isApplied() && !outcome.isStale()) {
-            throw new RefusedException(
+            throw new PlatformRejectionException(
                     "the ensemble was removed, but not its volumes: " + outcome.reason()
                             + ". Allow ensembled to delete them (k8s/components/delete-volumes), or set"
                             + " spec.storage.deletionPolicy to Orphan to keep them",

@@ -2,7 +2,7 @@ package dev.ensembled.zookeeper.credentials;
 
 import dev.ensembled.common.certificate.UnusableCertificateException;
 import dev.ensembled.reconciler.cycle.Outcome;
-import dev.ensembled.reconciler.cycle.RefusedException;
+import dev.ensembled.reconciler.cycle.PlatformRejectionException;
 import dev.ensembled.reconciler.cycle.RetryLaterException;
 import dev.ensembled.reconciler.desired.CertificateUse;
 import dev.ensembled.reconciler.desired.Desired;
@@ -157,7 +157,7 @@ public final class ServerCertificates {
         EnsembleCertificate certificate = of(desired, CertificateUse.QUORUM);
         Secret stores = certificate.stores().orElseThrow(() -> certificate
                 .denial()
-                .<RetryLaterException>map(denial -> new RefusedException(denial, null))
+                .<RetryLaterException>map(denial -> new PlatformRejectionException(denial, null))
                 .orElseGet(() -> new RetryLaterException(certificate.storesTitle() + " does not exist yet")));
         return Optional.of(CertificateSecret.accessAmongServers(stores));
     }

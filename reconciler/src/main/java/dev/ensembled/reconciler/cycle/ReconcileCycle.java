@@ -308,7 +308,7 @@ public final class ReconcileCycle {
             public Outcome visit(Step.OfPlatform taken) {
                 try {
                     return platform.act(desired, taken);
-                } catch (RefusedException e) {
+                } catch (PlatformRejectionException e) {
                     return new Outcome.Blocked(e.gate(), e.getMessage());
                 }
             }

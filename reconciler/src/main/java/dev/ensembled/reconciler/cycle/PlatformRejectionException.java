@@ -3,10 +3,10 @@ package dev.ensembled.reconciler.cycle;
 import dev.ensembled.reconciler.rollout.Gate;
 
 /** The platform refused a call, and refuses it again until a person gives a right or corrects what the message names. */
-public final class RefusedException extends RetryLaterException {
+public final class PlatformRejectionException extends RetryLaterException {
     private static final long serialVersionUID = 1;
 
-    public RefusedException(String message, Throwable cause) {
+    public PlatformRejectionException(String message, Throwable cause) {
         super(message, cause);
     }
 
