@@ -71,22 +71,22 @@ import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
 /**
- * Runs ensembles as StatefulSets. One observation consists of these steps:
+ * Runs ensembles as StatefulSets. An observation has these steps:
  *
  * <ol>
- *   <li>read the objects: from the cache, or from the API server if the read mode is fresh or the cache is behind our own
- *       last write;
- *   <li>query every server that has an address for its state and for the committed configuration;
- *   <li>derive from that how many replicas there must be now;
- *   <li>compare the objects with the manifests for that number of replicas: with the released pod template, and, if the spec asks for another one,
- *       with that too;
- *   <li>determine the revision that a new pod gets: only while the StatefulSet is as wanted and its controller has observed
- *       that.
+ *   <li>Read the objects from the cache. Read them from the API server instead if the read mode is fresh or the cache
+ *       is behind our own last write.
+ *   <li>Query every server that has an address for its state and the committed configuration.
+ *   <li>Derive the current number of replicas from the responses.
+ *   <li>Compare the objects with the manifests for that number of replicas. The comparison uses the released pod
+ *       template, and also the desired one if the two differ.
+ *   <li>Determine the revision that a new pod gets. The revision is known only while the StatefulSet is up to date and
+ *       its controller has observed it.
  * </ol>
  */
 public final class KubernetesPlatform implements Platform, DryRun {
     private static final Logger LOG = Logger.getLogger(KubernetesPlatform.class);
-    private static final Set<State> AS_WANTED = Set.of(State.CURRENT, State.LAGGING);
+    private static final Set<State> UP_TO_DATE = Set.of(State.CURRENT, State.LAGGING);
 
     private final ClusterCache cache;
     private final FreshObjects fresh;
@@ -109,8 +109,8 @@ public final class KubernetesPlatform implements Platform, DryRun {
     /**
      * Creates a platform.
      *
-     * @param servers queries servers by member id at their client addresses, all at once, within its own deadline
-     * @param administration requests to the servers, as their super user
+     * @param servers queries the given servers in parallel at their client addresses, and enforces its own deadline
+     * @param administration sends requests to the servers as the super user
      */
     public KubernetesPlatform(
             KubernetesClient client,
@@ -142,27 +142,28 @@ public final class KubernetesPlatform implements Platform, DryRun {
         ObjectNames names = ObjectNames.of(desired);
         EnsembleObjects live = read(names, mode);
         Workload servers = Workload.of(live);
-        // Before the servers are asked, so that their answers are not older by the time of a slow lookup.
+        // Resolve the names first, so that a slow DNS lookup does not make the servers' responses stale.
         Set<String> unresolved = dns.unresolved(names, live.pods(), mode);
-        List<Member> seen = members.of(desired, names, live, status, unresolved, () -> secrets.certificates()
+        List<Member> observedMembers = members.of(desired, names, live, status, unresolved, () -> secrets.certificates()
                 .access(desired));
         List<Volume> volumes = Volumes.of(names, live.claims(), live.statefulSet(), clock.instant());
         boolean remains = live.statefulSet().isPresent()
                 || !live.pods().isEmpty()
                 || !live.claims().isEmpty()
                 || hasRestoredVolumes(desired, status);
-        int wanted = ReplicaCount.wanted(desired, seen, status, remains, volumes);
-        int tolerated = ToleratedDisruptions.of(desired, seen, status, clock.instant());
+        int wanted = ReplicaCount.wanted(desired, observedMembers, status, remains, volumes);
+        int tolerated = ToleratedDisruptions.of(desired, observedMembers, status, clock.instant());
         Differences states = states(desired, live, wanted, tolerated, status.wasBootstrapped());
         Optional<Revision> target = target(states.objects(), live);
-        List<Member> unified = target.map(now -> revisions.unified(names.id().namespace(), seen, now))
-                .orElse(seen);
+        List<Member> unified = target.map(now -> revisions.unified(names.id().namespace(), observedMembers, now))
+                .orElse(observedMembers);
         Optional<Unreleased> unreleased = states.unreleased().isEmpty()
                 ? Optional.empty()
                 : Optional.of(Unreleased.of(states.aspects(), unified, states.unreleased()));
         Observed observed = new Observed(
                 states.objects(),
-                new Revisions(target, unreleased, target.flatMap(now -> fallback(names, live, seen, now, status))),
+                new Revisions(
+                        target, unreleased, target.flatMap(now -> fallback(names, live, observedMembers, now, status))),
                 unified,
                 Budgets.of(names, live),
                 live.statefulSet()
@@ -178,13 +179,13 @@ public final class KubernetesPlatform implements Platform, DryRun {
                 status);
         return topologies.addTo(
                 desired,
-                observed.withConnection(Connections.of(desired, seen, status.connection())),
+                observed.withConnection(Connections.of(desired, observedMembers, status.connection())),
                 names,
                 live,
                 mode);
     }
 
-    /** Asked only before anything of an ensemble exists: the StatefulSet would use claims of these names. */
+    /** Whether a new ensemble's PVCs already exist. The StatefulSet would use them, so they may bring data. */
     private boolean hasRestoredVolumes(Desired desired, EnsembleStatus status) {
         boolean isNew = !status.wasBootstrapped() && status.memory().bootstrapVoters() == null;
         return isNew
@@ -214,9 +215,9 @@ public final class KubernetesPlatform implements Platform, DryRun {
     public Revision wantedRevision(Desired desired) {
         return ApiFailure.calling("read the objects of " + desired.id(), () -> {
             Shape now = shapes.of(desired, desired.members().size());
-            Shape last =
+            Shape finalShape =
                     now.with(now.tls().withQuorum(QuorumTls.of(desired.spec()))).withWantedVolumes(desired);
-            return new Revision("wanted", Manifests.of(desired, last).aspects());
+            return new Revision("wanted", Manifests.of(desired, finalShape).aspects());
         });
     }
 
@@ -227,7 +228,7 @@ public final class KubernetesPlatform implements Platform, DryRun {
                 () -> disruptions.tryEviction(new ObjectNames(ensemble), instance));
     }
 
-    /** Returns the passwords that a server of an ensemble may know as those of its super user, the newest first. */
+    /** Returns the super user passwords that an ensemble's servers may accept, newest first. */
     public List<String> superPasswords(EnsembleId id) {
         ObjectNames names = new ObjectNames(id);
         return ApiFailure.calling(
@@ -238,20 +239,21 @@ public final class KubernetesPlatform implements Platform, DryRun {
         Workload servers = Workload.of(live);
         return ApiFailure.calling("read a Secret of " + desired.id(), () -> {
             Shape shape = shapes.of(desired, servers, wanted).tolerating(tolerated);
-            List<ObjectState> ofSecrets = secrets.states(desired, servers, formed);
+            List<ObjectState> secretStates = secrets.states(desired, servers, formed);
             Differences others =
-                    comparisons.of(desired, shape, live, manifests -> compared(desired, manifests, live, formed));
+                    comparisons.of(desired, shape, live, manifests -> compare(desired, manifests, live, formed));
             return new Differences(
-                    Stream.concat(ofSecrets.stream(), others.objects().stream()).toList(),
+                    Stream.concat(secretStates.stream(), others.objects().stream())
+                            .toList(),
                     others.unreleased().isEmpty()
                             ? List.of()
-                            : Stream.concat(ofSecrets.stream(), others.unreleased().stream())
+                            : Stream.concat(secretStates.stream(), others.unreleased().stream())
                                     .toList(),
                     others.aspects());
         });
     }
 
-    private Differences compared(Desired desired, Manifests manifests, EnsembleObjects live, boolean formed) {
+    private Differences compare(Desired desired, Manifests manifests, EnsembleObjects live, boolean formed) {
         boolean lagging = live.statefulSet()
                 .filter(set -> ObjectShapes.lags(desired, set, live))
                 .isPresent();
@@ -263,7 +265,10 @@ public final class KubernetesPlatform implements Platform, DryRun {
                 .orElseGet(() -> new Differences(wanted, List.of(), Map.of()));
     }
 
-    /** The tested revision is known by a pod that runs it, which also keeps Kubernetes from deleting its ControllerRevision. */
+    /**
+     * Finds the sanity-tested revision through a pod that still runs it. Such a pod also keeps Kubernetes from deleting
+     * the ControllerRevision.
+     */
     private static Optional<Revision> fallback(
             ObjectNames names, EnsembleObjects live, List<Member> members, Revision target, EnsembleStatus status) {
         return members.stream()
@@ -280,7 +285,7 @@ public final class KubernetesPlatform implements Platform, DryRun {
     }
 
     private EnsembleObjects read(ObjectNames names, ReadMode mode) {
-        // Before it is adopted, an ensemble does not have the labels of what is watched.
+        // An ensemble that is not adopted yet lacks the labels that the informers select.
         boolean watched =
                 names.adopted().isEmpty() || cache.read(names).statefulSet().isPresent();
         if (mode == ReadMode.CACHED && cache.synced(names.id().namespace()) && watched) {
@@ -299,10 +304,10 @@ public final class KubernetesPlatform implements Platform, DryRun {
     }
 
     private static Optional<Revision> target(List<ObjectState> states, EnsembleObjects live) {
-        boolean asWanted = states.stream()
-                .anyMatch(state -> state.kind().equals("StatefulSet") && AS_WANTED.contains(state.state()));
+        boolean upToDate = states.stream()
+                .anyMatch(state -> state.kind().equals("StatefulSet") && UP_TO_DATE.contains(state.state()));
         return live.statefulSet()
-                .filter(set -> asWanted && ObjectStates.observed(set))
+                .filter(set -> upToDate && ObjectStates.observed(set))
                 .filter(set -> set.getStatus().getUpdateRevision() != null)
                 .map(set -> new Revision(
                         set.getStatus().getUpdateRevision(),

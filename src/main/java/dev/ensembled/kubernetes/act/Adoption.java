@@ -21,22 +21,22 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Takes over the objects of an ensemble that another owner created. No server is affected:
+ * Takes over the objects of an ensemble that a different owner created, without disturbing any server:
  *
  * <ol>
- *   <li>Nothing is changed while another owner still manages one of the objects.
- *   <li>Pods and claims get the labels by which the daemon sees them.
+ *   <li>Nothing is changed while the previous owner still manages any of the objects.
+ *   <li>Pods and PVCs get the labels that the daemon watches.
  *   <li>The other objects are applied.
- *   <li>The StatefulSet is created again around its running pods, since most of its fields are immutable. It is the last one, so a daemon that
- *       ends before that begins again.
+ *   <li>The StatefulSet is recreated around its running pods, because most of its fields are immutable. This comes
+ *       last, so that a daemon that is killed earlier starts over.
  * </ol>
  *
- * <p>The pods are adopted in place: migrating to new servers would need a second set of volumes, new client addresses, and
- * dynamic membership, which most such ensembles lack.
+ * <p>The pods are adopted in place. Migrating to new servers would need a second set of volumes, new client addresses,
+ * and dynamic membership, which most such ensembles lack.
  */
 public record Adoption(
         KubernetesClient client, RecentWrites writes, ObjectChanges changes, StatefulSetOperations statefulSets) {
-    /** Whether the StatefulSet of an ensemble that is adopted is still that of its former owner. */
+    /** Whether the StatefulSet still belongs to the previous owner. */
     public static boolean isPending(ObjectNames names, EnsembleObjects live) {
         return live.statefulSet().filter(set -> !names.isOurs(set)).isPresent();
     }
@@ -44,7 +44,7 @@ public record Adoption(
     /**
      * Takes over all objects.
      *
-     * @param live the objects as the API server has them now
+     * @param live the objects, freshly read from the API server
      */
     public Outcome take(Desired desired, Shape shape, EnsembleObjects live, Step.Apply step) {
         ObjectNames names = ObjectNames.of(desired);

@@ -21,14 +21,15 @@ import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
 /**
- * Deletes the claims of servers: when the repository removes them, if the spec says {@code storage.deletionPolicy: Delete}, and when
- * they get other volumes. Kubernetes keeps a claim until its pod is gone, and the volume if its reclaim policy is Retain.
+ * Reads, labels and deletes the servers' PVCs. A PVC is deleted when its volume is replaced, or when its server is
+ * removed and the spec sets {@code storage.deletionPolicy: Delete}. Kubernetes keeps the PVC until its pod is gone, and
+ * keeps the volume if the reclaim policy is Retain.
  */
 public record Claims(KubernetesClient client) {
     private static final Logger LOG = Logger.getLogger(Claims.class);
     private static final String RETAIN = "Retain";
 
-    /** Reads the claims of these members that are not being deleted. */
+    /** Reads the PVCs of the given members, except those that are being deleted. */
     public List<PersistentVolumeClaim> of(ObjectNames names, IntPredicate members) {
         return client
                 .persistentVolumeClaims()
@@ -44,29 +45,29 @@ public record Claims(KubernetesClient client) {
                 .toList();
     }
 
-    /** Whether a volume exists that the first members of this ensemble would use, with or without our labels: it may have data. */
+    /** Whether any of the given members already has a PVC, with or without our labels. Such a PVC may contain data. */
     public boolean existBefore(ObjectNames names, Collection<Integer> members) {
         return members.stream()
-                .map(member -> named(names, member))
+                .map(member -> claimsOf(names, member))
                 .flatMap(claims -> claims)
                 .anyMatch(claim -> claim.get() != null);
     }
 
-    /** Makes the restored claims of a member claims of this ensemble: the person who restored them need not label them. */
+    /** Adds the ensemble's labels to a member's restored PVCs, so that the user who restored them does not have to. */
     void label(ObjectNames names, int member) {
-        named(names, member)
+        claimsOf(names, member)
                 .filter(claim -> claim.get() != null)
                 .forEach(claim ->
                         MergePatch.apply(client, claim, Map.of("metadata", Map.of("labels", names.selector()))));
     }
 
-    private Stream<Resource<PersistentVolumeClaim>> named(ObjectNames names, int member) {
+    private Stream<Resource<PersistentVolumeClaim>> claimsOf(ObjectNames names, int member) {
         return Stream.of(names.dataClaim(), names.logClaim()).map(template -> client.persistentVolumeClaims()
                 .inNamespace(names.id().namespace())
                 .withName(template + "-" + names.pod(member)));
     }
 
-    /** Checks that the volumes of these claims, with the data of servers, are kept when the claims are deleted. */
+    /** Checks that the volumes behind the given PVCs, which hold server data, survive the deletion of the PVCs. */
     public Outcome checkRetained(ObjectNames names, List<String> claims) {
         return ApiFailure.expecting("read the reclaim policy of the volumes", () -> {
             List<String> lost = of(names, member -> true).stream()
@@ -94,7 +95,7 @@ public record Claims(KubernetesClient client) {
         return volume.getMetadata().getName();
     }
 
-    /** Asks the API server whether it would delete these claims now. */
+    /** Dry-runs the deletion of the given PVCs. */
     public Outcome tryDelete(List<PersistentVolumeClaim> read) {
         return ApiFailure.expecting("delete the PVCs of a member whose volumes are replaced", () -> {
             read.forEach(claim -> client.resource(claim).dryRun().delete());
@@ -102,7 +103,10 @@ public record Claims(KubernetesClient client) {
         });
     }
 
-    /** Deletes claims, unless they have changed since they were read. The daemon has this right only where it was granted. */
+    /**
+     * Deletes PVCs, unless they have changed since they were read. The daemon has this RBAC permission only where it
+     * was explicitly granted.
+     */
     public Outcome delete(ObjectNames names, List<PersistentVolumeClaim> read) {
         return ApiFailure.expecting("delete the PVCs of members", () -> {
             for (PersistentVolumeClaim claim : read) {

@@ -28,8 +28,9 @@ import java.util.Optional;
 import org.jboss.logging.Logger;
 
 /**
- * The connection strings as ConfigMaps. They belong to no manifest, since they follow the status and not the spec, and since a quota or a
- * name that is taken must not stall an ensemble that never uses them. Thread-safe.
+ * Publishes connection strings as ConfigMaps. They are not part of the manifests, for two reasons: they follow the
+ * status rather than the spec, and a quota or a name collision must not stall an ensemble that never uses them.
+ * Thread-safe.
  */
 public final class ConnectionMaps {
     private static final Logger LOG = Logger.getLogger(ConnectionMaps.class);
@@ -45,16 +46,19 @@ public final class ConnectionMaps {
         this.clock = clock;
     }
 
-    /** Makes the ConfigMap have these strings. It is written only beside the StatefulSet, so that it does not outlive a teardown. */
+    /**
+     * Writes the strings to the ConfigMap. It is written only while the StatefulSet exists, so that it does not outlive
+     * a teardown.
+     */
     public void publish(ObjectNames names, Connection connection, EnsembleObjects cached) {
-        ConfigMap wanted = wanted(names, connection);
+        ConfigMap desired = desired(names, connection);
         if (cached.statefulSet().isEmpty()
-                || isCurrent(wanted, cached.find("ConfigMap", names.connection()))
+                || isCurrent(desired, cached.find("ConfigMap", names.connection()))
                 || clock.instant().isBefore(retries.getOrDefault(names.id(), Instant.MIN))) {
             return;
         }
         try {
-            write(names, wanted);
+            write(names, desired);
         } catch (KubernetesClientException e) {
             ApiFailure failure = new ApiFailure(e);
             if (!failure.isConflict()) {
@@ -65,26 +69,30 @@ public final class ConnectionMaps {
         }
     }
 
-    private void write(ObjectNames names, ConfigMap wanted) {
-        Optional<ConfigMap> there = Optional.ofNullable(client.resource(wanted).get());
-        if (there.filter(map -> !ObjectChanges.ours(names, map)).isPresent()) {
+    private void write(ObjectNames names, ConfigMap desired) {
+        Optional<ConfigMap> existing =
+                Optional.ofNullable(client.resource(desired).get());
+        if (existing.filter(map -> !ObjectChanges.isOurs(names, map)).isPresent()) {
             postpone(names, "a ConfigMap of that name is not managed by ensembled: delete or rename it");
-        } else if (!isCurrent(wanted, there)) {
-            client.resource(Precondition.on(there, wanted))
+        } else if (!isCurrent(desired, existing)) {
+            client.resource(Precondition.on(existing, desired))
                     .fieldManager(RecentWrites.FIELD_MANAGER)
                     .forceConflicts()
                     .serverSideApply();
         }
     }
 
-    private static boolean isCurrent(ConfigMap wanted, Optional<? extends HasMetadata> there) {
-        return there.filter(map -> Drift.between(CanonicalJson.tree(wanted), CanonicalJson.tree(map))
+    private static boolean isCurrent(ConfigMap desired, Optional<? extends HasMetadata> existing) {
+        return existing.filter(map -> Drift.between(CanonicalJson.tree(desired), CanonicalJson.tree(map))
                         .isEmpty())
                 .isPresent();
     }
 
-    /** The digest shows that a key or a label has to go, which a comparison of the wanted fields would miss. */
-    private static ConfigMap wanted(ObjectNames names, Connection connection) {
+    /**
+     * Builds the ConfigMap. Its digest reveals a removed key or label, which comparing only the desired fields would
+     * miss.
+     */
+    private static ConfigMap desired(ObjectNames names, Connection connection) {
         var labels = names.labels("connection");
         return new ConfigMapBuilder()
                 .withNewMetadata()

@@ -14,28 +14,34 @@ import dev.ensembled.reconciler.desired.Shape;
 import java.util.List;
 import java.util.Optional;
 
-/** The shapes that the objects of ensembles must have now: no step except a scale-down reduces the replicas, whatever client added them. */
+/**
+ * Computes the shape that an ensemble's objects must have now. Only a scale-down step reduces the replicas, no matter
+ * which client added them.
+ */
 public record CurrentShapes(FreshObjects fresh, Claims claims, ServerSecrets secrets) {
     /**
-     * Returns the shape that follows from the objects as the API server has them now.
+     * Returns the shape, based on objects that are freshly read from the API server.
      *
-     * @param places the number of replicas that is wanted
+     * @param replicas the desired number of replicas
      */
-    public Shape of(Desired desired, int places) {
-        return of(desired, servers(ObjectNames.of(desired)), places);
+    public Shape of(Desired desired, int replicas) {
+        return of(desired, servers(ObjectNames.of(desired)), replicas);
     }
 
-    /** Returns the shape that follows from the objects as they were read. */
-    public Shape of(Desired desired, Workload servers, int places) {
+    /** Returns the shape, based on objects that were already read. */
+    public Shape of(Desired desired, Workload servers, int replicas) {
         ObjectNames names = ObjectNames.of(desired);
         Shape shape =
-                ObjectShapes.of(desired, servers, places, secrets.superUser().fingerprint(names));
+                ObjectShapes.of(desired, servers, replicas, secrets.superUser().fingerprint(names));
         return secrets.fingerprinted(shape, desired, servers);
     }
 
-    /** Returns the manifests with the released pod template; empty if that is the wanted one, or there is none. */
+    /**
+     * Returns the manifests with the released pod template; empty if there is none, or if it equals the desired one.
+     */
     public Optional<Manifests> holding(ObjectNames names, Manifests wanted, EnsembleObjects live) {
-        // If these manifests were applied, another template is the work of another manager.
+        // If the StatefulSet was applied from these manifests, any difference in its template comes from a different
+        // field manager.
         if (live.statefulSet()
                 .filter(set -> !names.isOurs(set) || ObjectStates.isAppliedFrom(wanted.statefulSet(), set))
                 .isPresent()) {
@@ -49,14 +55,14 @@ public record CurrentShapes(FreshObjects fresh, Claims claims, ServerSecrets sec
                         wanted.holding(names, released, passwords.stream().findFirst()));
     }
 
-    /** Returns the manifests that leave the pod template as it is. */
+    /** Returns the manifests with the pod template left unchanged. */
     Manifests released(Desired desired, Shape shape) {
         ObjectNames names = ObjectNames.of(desired);
         Manifests wanted = Manifests.of(desired, shape);
         return holding(names, wanted, fresh.read(names)).orElse(wanted);
     }
 
-    /** Returns what runs the servers now. */
+    /** Reads the current workload from the API server. */
     Workload servers(ObjectNames names) {
         return new Workload(fresh.statefulSet(names), () -> fresh.pods(names), () -> fresh.claims(names));
     }

@@ -15,14 +15,15 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.Optional;
 
-/** Evicts or deletes pods: only the exact pod that was observed, in the state in which it was observed. */
+/** Evicts or deletes a pod, provided that it is the same pod that was observed and has not changed since. */
 public record Disruptions(KubernetesClient client, RecentWrites writes) {
 
     /**
-     * Evicts a pod, if the next one would be accepted, and every budget that covers it allows that. The pod is read again
-     * before the call, because the API server takes from the budget (for up to two minutes) before it checks the
-     * preconditions. For the same reason, the UID is the only precondition of the call: with a resource version, a kubelet
-     * that writes the pod's status at that moment would make the call fail and leave the budget blocked.
+     * Evicts a pod, if its replacement would be admitted and every PDB that covers it allows the eviction.
+     *
+     * <p>The API server charges the PDB (for up to two minutes) before it checks the preconditions. The pod is
+     * therefore read again first, and the UID is the eviction's only precondition. With a resource version, a
+     * concurrent status update by the kubelet would fail the call and leave the PDB blocked.
      */
     public Outcome evict(ObjectNames names, Instance instance) {
         Pod pod = read(names, instance);
@@ -35,7 +36,7 @@ public record Disruptions(KubernetesClient client, RecentWrites writes) {
         if (!next.isApplied()) {
             return next;
         }
-        return ask(
+        return send(
                 names,
                 instance,
                 "evict",
@@ -43,14 +44,14 @@ public record Disruptions(KubernetesClient client, RecentWrites writes) {
     }
 
     /**
-     * Asks the API server whether it would evict this pod now, and accept the next one. With a dry run it checks the budgets
-     * and calls the admission controllers, and neither evicts the pod nor takes from a budget.
+     * Dry-runs the eviction of a pod and the creation of its replacement. The API server checks the PDBs and calls the
+     * admission controllers, but neither evicts the pod nor charges a PDB.
      */
     public Outcome tryEviction(ObjectNames names, Instance instance) {
         try {
-            String answer =
+            String response =
                     client.raw(path(names, instance) + "/eviction?dryRun=All", "POST", eviction(names, instance));
-            Pod pod = answer == null ? null : read(names, instance);
+            Pod pod = response == null ? null : read(names, instance);
             return pod == null
                     ? new Outcome.Stale("pod " + instance.name() + " no longer exists")
                     : new NextPod(client).tryCreation(names, pod);
@@ -72,39 +73,40 @@ public record Disruptions(KubernetesClient client, RecentWrites writes) {
                 .withNamespace(names.id().namespace())
                 .withName(instance.name())
                 .endMetadata()
-                .withDeleteOptions(thisLife(instance).build())
+                .withDeleteOptions(sameUid(instance).build())
                 .build();
     }
 
-    /** Deletes a pod in which no server serves. */
+    /** Deletes a pod whose server is not serving. */
     public Outcome delete(ObjectNames names, Instance instance) {
-        return ask(names, instance, "delete", () -> client.raw(path(names, instance), "DELETE", exactly(instance)));
+        return send(
+                names, instance, "delete", () -> client.raw(path(names, instance), "DELETE", sameVersion(instance)));
     }
 
     private interface Call {
-        String make();
+        String execute();
     }
 
-    private Outcome ask(ObjectNames names, Instance instance, String doing, Call call) {
+    private Outcome send(ObjectNames names, Instance instance, String action, Call call) {
         try {
-            if (call.make() == null) {
+            if (call.execute() == null) {
                 return new Outcome.Stale("pod " + instance.name() + " no longer exists");
             }
             writes.asked(names, instance.name(), instance.uid());
             return new Outcome.Applied();
         } catch (KubernetesClientException e) {
-            return refused(instance, doing, new ApiFailure(e));
+            return refused(instance, action, new ApiFailure(e));
         }
     }
 
-    private static Outcome refused(Instance instance, String doing, ApiFailure failure) {
+    private static Outcome refused(Instance instance, String action, ApiFailure failure) {
         Optional<Outcome> blocked = failure.blockedByBudget();
         if (blocked.isPresent()) {
             return blocked.get();
         }
-        Optional<String> words = failure.refusedByAdmission();
-        if (words.isPresent()) {
-            return new Outcome.Blocked(Gate.EVICTION_REFUSED, words.get());
+        Optional<String> message = failure.refusedByAdmission();
+        if (message.isPresent()) {
+            return new Outcome.Blocked(Gate.EVICTION_REFUSED, message.get());
         }
         if (failure.notFound() || failure.isConflict()) {
             return new Outcome.Stale("pod " + instance.name() + ": " + failure.message());
@@ -112,22 +114,22 @@ public record Disruptions(KubernetesClient client, RecentWrites writes) {
         if (failure.refused()) {
             return new Outcome.Blocked(Gate.REFUSED_BY_API, failure.explained());
         }
-        throw failure.retryLater(doing + " pod " + instance.name());
+        throw failure.retryLater(action + " pod " + instance.name());
     }
 
     private static String path(ObjectNames names, Instance instance) {
         return "/api/v1/namespaces/" + names.id().namespace() + "/pods/" + instance.name();
     }
 
-    private static DeleteOptions exactly(Instance instance) {
-        return thisLife(instance)
+    private static DeleteOptions sameVersion(Instance instance) {
+        return sameUid(instance)
                 .editPreconditions()
                 .withResourceVersion(instance.version())
                 .endPreconditions()
                 .build();
     }
 
-    private static DeleteOptionsBuilder thisLife(Instance instance) {
+    private static DeleteOptionsBuilder sameUid(Instance instance) {
         return new DeleteOptionsBuilder()
                 .withApiVersion("v1")
                 .withKind("DeleteOptions")

@@ -15,11 +15,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The claims of an ensemble for which no volume was made, for instance because their storage class does not exist. A claim cannot be
- * changed, so another one has to take its place.
+ * An ensemble's PVCs for which no volume was provisioned, for example because their storage class does not exist. A PVC
+ * is immutable, so it has to be replaced.
  *
- * <p>They are given the StatefulSet as their owner when that is gone, so that Kubernetes deletes them as it deletes everything that a
- * StatefulSet owned. The daemon itself has no right to delete claims: it would apply to those with data, too.
+ * <p>Once the StatefulSet is deleted, it is made the owner of these PVCs, so that the garbage collector deletes them.
+ * The daemon itself has no permission to delete PVCs, because that permission would also cover PVCs with data.
  */
 record EmptyClaims(KubernetesClient client, StatefulSet owner, List<PersistentVolumeClaim> claims) {
 
@@ -35,7 +35,7 @@ record EmptyClaims(KubernetesClient client, StatefulSet owner, List<PersistentVo
                                 .toList());
     }
 
-    /** The PVCs for a new claim template are created before the StatefulSet that has it. */
+    /** Excludes the PVCs of a new claim template, which are created before the StatefulSet that has the template. */
     private static boolean isFromTemplateOf(StatefulSet set, PersistentVolumeClaim claim) {
         return set.getSpec().getVolumeClaimTemplates().stream().anyMatch(template -> claim.getMetadata()
                 .getName()
@@ -43,12 +43,12 @@ record EmptyClaims(KubernetesClient client, StatefulSet owner, List<PersistentVo
                         + set.getMetadata().getName() + "-"));
     }
 
-    /** Asks the API server whether it would permit the release, before anything has changed. */
+    /** Dry-runs the release, so that a rejection is known before anything has changed. */
     void tryRelease() {
         patch(List.of("All"));
     }
 
-    /** Lets Kubernetes delete the claims, unless one has changed, and may have a volume now. */
+    /** Hands the PVCs to the garbage collector. Fails if a PVC has changed, because it may have a volume by now. */
     void release() {
         patch(List.of());
     }
@@ -75,9 +75,11 @@ record EmptyClaims(KubernetesClient client, StatefulSet owner, List<PersistentVo
 
     boolean areGone() {
         return claims.stream().allMatch(claim -> {
-            PersistentVolumeClaim there = client.resource(claim).get();
-            return there == null
-                    || !there.getMetadata().getUid().equals(claim.getMetadata().getUid());
+            PersistentVolumeClaim existing = client.resource(claim).get();
+            return existing == null
+                    || !existing.getMetadata()
+                            .getUid()
+                            .equals(claim.getMetadata().getUid());
         });
     }
 }

@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Takes the steps of ensembles in the cluster. It orders the changes of one step so that a daemon that is killed between two of them finds what
- * remains to be done; the changes themselves are made by the other classes of this package.
+ * Executes an ensemble's steps in the cluster. This class orders the changes within a step, so that a daemon that is
+ * killed between two of them can find the remaining work. The other classes of this package make the changes.
  */
 public final class KubernetesSteps {
     private final FreshObjects fresh;
@@ -56,21 +56,23 @@ public final class KubernetesSteps {
         this.adoption = new Adoption(client, writes, changes, statefulSets);
     }
 
-    /** Takes a step for one ensemble. */
     public Outcome take(Desired desired, Step.OfPlatform step) {
-        return step.accept(new Taking(desired, ObjectNames.of(desired)));
+        return step.accept(new StepExecutor(desired, ObjectNames.of(desired)));
     }
 
-    private final class Taking implements Step.PlatformVisitor<Outcome, RuntimeException> {
+    private final class StepExecutor implements Step.PlatformVisitor<Outcome, RuntimeException> {
         private final Desired desired;
         private final ObjectNames names;
 
-        Taking(Desired desired, ObjectNames names) {
+        StepExecutor(Desired desired, ObjectNames names) {
             this.desired = desired;
             this.names = names;
         }
 
-        /** A pod template needs its Secrets; the other objects do not. */
+        /**
+         * Applies objects. Only the pod template depends on the Secrets, so a Secret that fails does not block the
+         * rest.
+         */
         @Override
         public Outcome visit(Step.Apply step) {
             Workload servers = shapes.servers(names);
@@ -86,7 +88,7 @@ public final class KubernetesSteps {
             return ensured.isApplied() ? applied : ensured;
         }
 
-        /** Whether a StatefulSet that does not exist is created from the copy of its released template. */
+        /** Whether a missing StatefulSet is being recreated from the copy of its released template. */
         private boolean isRestored(Step.Apply step) {
             return !step.releases()
                     && shapes.holding(
@@ -124,22 +126,22 @@ public final class KubernetesSteps {
 
         @Override
         public Outcome visit(Step.Reconfigure step) {
-            Outcome left = step.change() == MembershipChange.CLOSE_PLAIN_PORT
+            Outcome noPlainClients = step.change() == MembershipChange.CLOSE_PLAIN_PORT
                     ? new PlainClients(administration).haveLeft(names, fresh.read(names))
                     : new Outcome.Applied();
-            return left.isApplied()
+            return noPlainClients.isApplied()
                     ? administration.reconfigure(
                             step, names::endpoint, secrets.superUser().passwords(names))
-                    : left;
+                    : noPlainClients;
         }
 
         /**
-         * Deletes volumes first, if they have to be deleted: if the daemon is killed in between, it finds the servers still
-         * there after its restart, and does it again.
+         * Deletes the PVCs first, if the deletion policy says so. A daemon that is killed in between still finds the
+         * surplus servers after its restart, and repeats the step.
          */
         @Override
         public Outcome visit(Step.ScaleDown step) {
-            Outcome volumes = mayLoseVolumes() ? deleteVolumes(step) : new Outcome.Applied();
+            Outcome volumes = mayDeleteVolumes() ? deleteVolumes(step) : new Outcome.Applied();
             return volumes.isApplied()
                     ? statefulSets.scaleDown(
                             names,
@@ -149,11 +151,14 @@ public final class KubernetesSteps {
                     : volumes;
         }
 
-        private boolean mayLoseVolumes() {
+        private boolean mayDeleteVolumes() {
             return desired.spec().storage().deletionPolicy() == DeletionPolicy.Delete;
         }
 
-        /** The claims are read before the StatefulSet, so that claims of members that return later are not among them. */
+        /**
+         * Reads the PVCs before the StatefulSet, so that the PVCs of members that are added back later are not
+         * included.
+         */
         private Outcome deleteVolumes(Step.ScaleDown step) {
             List<PersistentVolumeClaim> read = claims.of(names, step.members()::contains);
             return statefulSets.isAsObserved(names, step)
@@ -191,23 +196,25 @@ public final class KubernetesSteps {
         }
 
         /**
-         * The pod is evicted first: if a budget refuses that, nothing has changed. So that it is not evicted for nothing, the API server is
-         * asked before whether the claims may be deleted. A volume of the server that is as the spec asks for stays.
+         * Evicts the pod before deleting the PVCs, so that nothing has changed if a PDB rejects the eviction. The
+         * deletion is dry-run first, so that the pod is not evicted in vain. A volume that already matches the spec is
+         * kept.
          */
         @Override
         public Outcome visit(Step.ReplaceVolumes step) {
             List<PersistentVolumeClaim> read = claims.of(names, member -> member == step.member()).stream()
                     .filter(claim -> step.due().contains(claim.getMetadata().getName()))
                     .toList();
-            Outcome kept = mayLoseVolumes() ? new Outcome.Applied() : claims.checkRetained(names, step.retained());
+            Outcome kept = mayDeleteVolumes() ? new Outcome.Applied() : claims.checkRetained(names, step.retained());
             Outcome permitted = kept.isApplied() ? claims.tryDelete(read) : kept;
             Outcome evicted = permitted.isApplied() ? disruptions.evict(names, step.instance()) : permitted;
             return evicted.isApplied() ? claims.delete(names, read) : evicted;
         }
 
         /**
-         * The lost claims go last: until then the pod cannot be scheduled, so it never starts with a part of its data. The StatefulSet
-         * controller creates the missing claims of a pending pod too, but notices at once only if the pod is deleted.
+         * Deletes the lost PVCs last. Until then the pod cannot be scheduled, so it never starts with partial data. The
+         * StatefulSet controller also creates the missing PVCs of a pending pod, but reacts promptly only if the pod is
+         * deleted.
          */
         @Override
         public Outcome visit(Step.Rebuild step) {
@@ -216,10 +223,10 @@ public final class KubernetesSteps {
                     .flatMap(name -> read.stream()
                             .filter(claim -> claim.getMetadata().getName().equals(name)))
                     .toList();
-            Outcome kept = mayLoseVolumes() ? new Outcome.Applied() : claims.checkRetained(names, step.intact());
+            Outcome kept = mayDeleteVolumes() ? new Outcome.Applied() : claims.checkRetained(names, step.intact());
             Outcome deleted = kept.isApplied() ? claims.delete(names, ordered) : kept;
-            Outcome ended = deleted.isApplied() ? disruptions.delete(names, step.instance()) : deleted;
-            return deleted.isApplied() && ended.isStale() ? deleted : ended;
+            Outcome podDeleted = deleted.isApplied() ? disruptions.delete(names, step.instance()) : deleted;
+            return deleted.isApplied() && podDeleted.isStale() ? deleted : podDeleted;
         }
 
         @Override

@@ -14,27 +14,31 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.Optional;
 
 /**
- * The pod that would take the place of a server's present one. A quota, a limit range, the Pod Security Standard or a webhook may refuse it,
- * though they accepted the present one when it was created; then the server would be gone, and no revert would bring it back.
+ * Checks that the pod that would replace a server's current pod would be admitted. A quota, a limit range, the Pod
+ * Security Standard or a webhook may reject it, even though the current pod was accepted. The server would then be
+ * gone, and no revert would bring it back.
  */
 record NextPod(KubernetesClient client) {
-    private static final String NO_RIGHT = "cannot create resource \"pods\"";
+    private static final String NO_PERMISSION = "cannot create resource \"pods\"";
     private static final String NO_DRY_RUN = "does not support dry run";
 
     /**
-     * Asks the API server whether it would accept the next pod, by a dry run of its creation. It has the name of the present one, so an
-     * accepted pod is answered with a conflict: admission comes before the check of the name.
+     * Dry-runs the creation of the replacement pod. It has the same name as the current pod, so a conflict means that
+     * it was accepted: admission runs before the name is checked.
      */
-    Outcome tryCreation(ObjectNames names, Pod present) {
-        return tryCreation(names, new FreshObjects(client).statefulSet(names), present, false);
+    Outcome tryCreation(ObjectNames names, Pod current) {
+        return tryCreation(names, new FreshObjects(client).statefulSet(names), current, false);
     }
 
-    /** Asks the same for a pod template that is about to be released: with one that admission refuses, no pod that is lost would come back. */
+    /**
+     * Dry-runs a pod from a template that is about to be released. If admission rejected the template, no lost pod
+     * would come back.
+     */
     Outcome tryRelease(ObjectNames names, StatefulSet wanted) {
         return tryFirstPod(names, wanted, false);
     }
 
-    /** Asks the same for a StatefulSet whose pods the daemon will create itself, so a missing permission is a rejection too. */
+    /** Dry-runs a pod that the daemon will create itself, so a missing RBAC permission also counts as a rejection. */
     Outcome tryOwnCreation(ObjectNames names, StatefulSet wanted) {
         return tryFirstPod(names, wanted, true);
     }
@@ -44,7 +48,7 @@ record NextPod(KubernetesClient client) {
         Optional<StatefulSet> set = fresh.statefulSet(names)
                 .map(live ->
                         new StatefulSetBuilder(live).withSpec(wanted.getSpec()).build());
-        // The pods of a list are reduced, and a quota is judged by the resources of the present one.
+        // Listed pods are reduced, but the quota check needs the current pod's resources, so read it in full.
         return fresh.pods(names).stream()
                 .filter(pod -> !pod.isMarkedForDeletion())
                 .findFirst()
@@ -52,43 +56,43 @@ record NextPod(KubernetesClient client) {
                         .inNamespace(names.id().namespace())
                         .withName(pod.getMetadata().getName())
                         .get())
-                .map(present -> tryCreation(names, set, present, byDaemon))
+                .map(current -> tryCreation(names, set, current, byDaemon))
                 .orElseGet(Outcome.Applied::new);
     }
 
-    private Outcome tryCreation(ObjectNames names, Optional<StatefulSet> set, Pod present, boolean byDaemon) {
+    private Outcome tryCreation(ObjectNames names, Optional<StatefulSet> set, Pod current, boolean byDaemon) {
         try {
             set.ifPresent(found -> client.raw(
                     "/api/v1/namespaces/" + names.id().namespace() + "/pods?dryRun=All",
                     "POST",
-                    new StatefulSetPods(found).pod(present.getMetadata().getName())));
+                    new StatefulSetPods(found).pod(current.getMetadata().getName())));
             return new Outcome.Applied();
         } catch (KubernetesClientException e) {
             ApiFailure failure = new ApiFailure(e);
-            if (byDaemon && failure.message().contains(NO_RIGHT)) {
+            if (byDaemon && failure.message().contains(NO_PERMISSION)) {
                 return new Outcome.Blocked(
                         Gate.REFUSED_BY_API,
                         "while the log volume is added, ensembled has to create the pods itself: "
                                 + failure.explained());
             }
-            return isRefused(failure, present)
+            return isRefused(failure, current)
                     ? new Outcome.Blocked(
                             Gate.REFUSED_BY_API,
-                            "pod " + present.getMetadata().getName()
+                            "pod " + current.getMetadata().getName()
                                     + " keeps running, because its next one would be rejected: " + failure.message())
                     : new Outcome.Applied();
         }
     }
 
     /**
-     * Whether the next pod would be refused. Nothing is known, and the restart goes on, if the daemon may not ask, as with a Role of an
-     * earlier version, or if a webhook does not support dry runs.
+     * Whether the replacement pod would be rejected. The answer is unknown, and the restart proceeds, if the daemon
+     * lacks the permission (as with a Role from an earlier version) or a webhook does not support dry runs.
      */
-    static boolean isRefused(ApiFailure failure, Pod present) {
+    static boolean isRefused(ApiFailure failure, Pod current) {
         String message = failure.message();
-        boolean unknown = message.contains(NO_RIGHT) || message.contains(NO_DRY_RUN);
+        boolean unknown = message.contains(NO_PERMISSION) || message.contains(NO_DRY_RUN);
         boolean hasRoom = QuotaRefusal.of(message)
-                .filter(refusal -> refusal.endsWithout(present.getSpec()))
+                .filter(refusal -> refusal.fitsWithout(current.getSpec()))
                 .isPresent();
         return (failure.refused() || failure.refusedByAdmission().isPresent()) && !unknown && !hasRoom;
     }

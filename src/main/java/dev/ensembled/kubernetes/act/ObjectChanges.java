@@ -31,17 +31,17 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Makes objects match the manifests by server-side apply. Deletes nothing but ConfigMaps that no pod or template needs, and a
+ * Makes objects match the manifests by server-side apply. Deletes only ConfigMaps that no pod or template needs, and a
  * NetworkPolicy that the spec does not ask for.
  */
 public record ObjectChanges(KubernetesClient client, RecentWrites writes, DriftConflict conflict) {
-    private static final Outcome TAKEN = new Outcome.Applied();
+    private static final Outcome SUCCESS = new Outcome.Applied();
     /** The kinds of objects that may exist in addition to the manifests. */
     private static final Set<String> KEPT = Set.of("PersistentVolumeClaim", "ConfigMap");
 
     /**
-     * Applies objects in the order of the manifests, then deletes what is surplus. An object that is rejected keeps only those from being applied
-     * that need it: the StatefulSet needs its ConfigMap, and a new ensemble everything.
+     * Applies objects in manifest order, then deletes surplus objects. A rejected object blocks only the objects that
+     * depend on it: the StatefulSet depends on its ConfigMap, and a new ensemble depends on everything.
      *
      * @return the first failure
      */
@@ -82,7 +82,10 @@ public record ObjectChanges(KubernetesClient client, RecentWrites writes, DriftC
                                         "ConfigMap/" + volume.getConfigMap().getName()));
     }
 
-    /** After a release, a StatefulSet that is deleted must not come back with the former template. If this fails, the copy is surplus. */
+    /**
+     * Deletes the copy of the previous template after a release, so that a deleted StatefulSet is not recreated from
+     * it. If the deletion fails, the copy is later removed as surplus.
+     */
     Outcome deleteCopyOfTemplate(ObjectNames names) {
         ConfigMap copy = client.configMaps()
                 .inNamespace(names.id().namespace())
@@ -92,13 +95,13 @@ public record ObjectChanges(KubernetesClient client, RecentWrites writes, DriftC
             ApiFailure.expecting("delete ConfigMap/" + names.releasedTemplate(), () -> {
                 client.resource(copy).lockResourceVersion().delete();
                 writes.removed(names, "ConfigMap", names.releasedTemplate());
-                return TAKEN;
+                return SUCCESS;
             });
         }
-        return TAKEN;
+        return SUCCESS;
     }
 
-    /** Marks the objects that are not applied, so that other tools do not prune them. */
+    /** Marks the objects that are kept without being applied, so that other tools do not prune them. */
     private Outcome markKept(ObjectNames names, Manifests desired, List<ObjectState> objects) {
         Set<String> applied = desired.objects().stream()
                 .map(object -> object.getMetadata().getName())
@@ -115,56 +118,54 @@ public record ObjectChanges(KubernetesClient client, RecentWrites writes, DriftC
                 return outcome;
             }
         }
-        return TAKEN;
+        return SUCCESS;
     }
 
     /**
-     * Marks one object, and gives it the labels of the resource. Its UID is the only precondition, because the mark does not
-     * depend on what else changes, such as the binding of a claim.
+     * Marks one object and adds the resource's labels. The UID is the only precondition, because other changes, such as
+     * the binding of a PVC, do not affect the mark.
      */
-    private Outcome mark(ObjectNames names, Resource<? extends HasMetadata> there, String uid) {
+    private Outcome mark(ObjectNames names, Resource<? extends HasMetadata> live, String uid) {
         Map<String, Object> metadata =
                 Map.of("metadata", Map.of("uid", uid, "annotations", OptOut.OF_OBJECTS, "labels", names.inherited()));
-        HasMetadata marked = MergePatch.apply(client, there, metadata);
+        HasMetadata marked = MergePatch.apply(client, live, metadata);
         if (marked != null) {
             writes.wrote(names, marked);
             conflict.repaired(RecentWrites.key(names, marked));
         }
-        return TAKEN;
+        return SUCCESS;
     }
 
     /**
-     * Applies one object. It is read again before that, and must be as it was observed. The write has the version of that
-     * read as its precondition, so that nothing can come in between.
+     * Applies one object, after reading it again to check that it is unchanged since the observation. The version of
+     * that read is the write's precondition, so no other write can come in between.
      */
     private Outcome apply(ObjectNames names, HasMetadata wanted, ObjectState state) {
-        Optional<HasMetadata> there =
-                Optional.ofNullable(client.resource(wanted).get());
-        if (there.filter(object -> !ours(names, object)).isPresent()) {
+        Optional<HasMetadata> live = Optional.ofNullable(client.resource(wanted).get());
+        if (live.filter(object -> !isOurs(names, object)).isPresent()) {
             return new Outcome.Blocked(
                     Gate.FOREIGN_OBJECT,
                     state.label()
                             + " already exists and is not managed by ensembled: rename the ensemble, or delete the object");
         }
-        Optional<Outcome> stale = new ObservedObject(names, state.label(), state.version()).staleness(there, writes);
+        Optional<Outcome> stale = new ObservedObject(names, state.label(), state.version()).staleness(live, writes);
         if (stale.isPresent()) {
             return stale.get();
         }
         try {
-            write(names, wanted, there);
+            write(names, wanted, live);
         } catch (KubernetesClientException e) {
             ApiFailure failure = new ApiFailure(e);
-            if (!failure.invalid() || failure.isConflict() || there.isEmpty()) {
+            if (!failure.invalid() || failure.isConflict() || live.isEmpty()) {
                 throw e;
             }
             if (wanted instanceof Service service) {
-                write(names, wanted, Optional.of(replacePorts(service, there.get())));
+                write(names, wanted, Optional.of(replacePorts(service, live.get())));
             } else if (wanted instanceof PodDisruptionBudget budget) {
-                write(names, wanted, Optional.of(withoutMinimum(budget, there.get())));
+                write(names, wanted, Optional.of(removeMinAvailable(budget, live.get())));
             } else if (wanted instanceof ConfigMap) {
-                // The name is derived from the content, so this object was deleted and created again with other
-                // content.
-                client.resource(there.get()).lockResourceVersion().delete();
+                // The name is derived from the content, so someone recreated this ConfigMap with different content.
+                client.resource(live.get()).lockResourceVersion().delete();
                 write(names, wanted, Optional.empty());
             } else {
                 return immutable(state, failure);
@@ -173,16 +174,16 @@ public record ObjectChanges(KubernetesClient client, RecentWrites writes, DriftC
         if (state.state() == State.DRIFTED) {
             conflict.repaired(RecentWrites.key(names, state.kind(), state.name()));
         }
-        return TAKEN;
+        return SUCCESS;
     }
 
     /**
-     * Replaces the whole list of ports with a merge patch. Server-side apply identifies ports by their number: if another
-     * client changed the number, it would add our port beside the changed one, and fail because both have the same name.
+     * Replaces the whole list of ports with a merge patch. Server-side apply identifies ports by number. If a different
+     * client changed the number, it would add our port beside the changed one and fail on the duplicate name.
      */
-    private HasMetadata replacePorts(Service wanted, HasMetadata there) {
+    private HasMetadata replacePorts(Service wanted, HasMetadata live) {
         Service ports = Precondition.on(
-                Optional.of(there),
+                Optional.of(live),
                 new ServiceBuilder()
                         .withNewMetadata()
                         .endMetadata()
@@ -194,32 +195,33 @@ public record ObjectChanges(KubernetesClient client, RecentWrites writes, DriftC
     }
 
     /**
-     * Sets our maxUnavailable, and removes the minAvailable by which another owner limited the disruptions: a budget can have only one
-     * of them.
+     * Sets our maxUnavailable and removes a previous owner's minAvailable, because a PDB can have only one of the two.
      */
-    private HasMetadata withoutMinimum(PodDisruptionBudget wanted, HasMetadata there) {
+    private HasMetadata removeMinAvailable(PodDisruptionBudget wanted, HasMetadata live) {
         Map<String, Object> spec = new HashMap<>();
         spec.put("minAvailable", null);
         spec.put("maxUnavailable", wanted.getSpec().getMaxUnavailable());
         return MergePatch.apply(
-                client, client.resource(wanted), Map.of("metadata", Precondition.metadata(there), "spec", spec));
+                client, client.resource(wanted), Map.of("metadata", Precondition.metadata(live), "spec", spec));
     }
 
-    private void write(ObjectNames names, HasMetadata wanted, Optional<HasMetadata> there) {
+    private void write(ObjectNames names, HasMetadata wanted, Optional<HasMetadata> live) {
         writes.wrote(
                 names,
-                client.resource(Precondition.on(there, wanted))
+                client.resource(Precondition.on(live, wanted))
                         .fieldManager(RecentWrites.FIELD_MANAGER)
                         .forceConflicts()
                         .serverSideApply());
     }
 
-    /** Deleting the object and creating it again would interrupt the ensemble: that is for a person to decide. */
+    /**
+     * Reports an immutable field. Recreating the object would interrupt the ensemble, so that is the user's decision.
+     */
     private static Outcome immutable(ObjectState state, ApiFailure failure) {
-        boolean fixed =
+        boolean isImmutable =
                 failure.message().contains("orbidden") || failure.message().contains("immutable");
         String fields = state.fields().isEmpty() ? "" : " (differs in " + String.join(", ", state.fields()) + ")";
-        return fixed
+        return isImmutable
                 ? new Outcome.Blocked(
                         Gate.IMMUTABLE_FIELD,
                         "cannot update " + state.label() + ", which has immutable fields" + fields
@@ -229,16 +231,16 @@ public record ObjectChanges(KubernetesClient client, RecentWrites writes, DriftC
     }
 
     private Outcome deleteSurplus(ObjectNames names, ObjectState object) {
-        HasMetadata there = existing(names, object).get();
-        boolean asObserved = there != null && ObjectVersions.of(there).equals(object.version()) && ours(names, there);
-        if (asObserved && (object.name().startsWith(names.configMapPrefix()) || names.isNamed(there))) {
-            client.resource(there).lockResourceVersion().delete();
+        HasMetadata live = existing(names, object).get();
+        boolean asObserved = live != null && ObjectVersions.of(live).equals(object.version()) && isOurs(names, live);
+        if (asObserved && (object.name().startsWith(names.configMapPrefix()) || names.isNamed(live))) {
+            client.resource(live).lockResourceVersion().delete();
             writes.removed(names, object.kind(), object.name());
         }
-        return TAKEN;
+        return SUCCESS;
     }
 
-    /** An object that may exist in addition to the manifests. */
+    /** Returns a handle for an object that may exist in addition to the manifests. */
     private Resource<? extends HasMetadata> existing(ObjectNames names, ObjectState object) {
         String namespace = names.id().namespace();
         return switch (object.kind()) {
@@ -252,10 +254,10 @@ public record ObjectChanges(KubernetesClient client, RecentWrites writes, DriftC
     }
 
     /**
-     * Whether the object is ours: by its labels, by the mark of what we applied if another client removed the labels, or because the spec
-     * adopts it.
+     * Whether the object is ours: it has our labels, it has our annotation (in case a different client removed the
+     * labels), or the spec adopts it.
      */
-    static boolean ours(ObjectNames names, HasMetadata object) {
+    static boolean isOurs(ObjectNames names, HasMetadata object) {
         Map<String, String> annotations = object.getMetadata().getAnnotations();
         return names.isOurs(object)
                 || (annotations != null && annotations.containsKey(Manifests.APPLIED))

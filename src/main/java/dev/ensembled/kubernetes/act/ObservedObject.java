@@ -16,27 +16,27 @@ import java.util.Optional;
 record ObservedObject(ObjectNames names, String label, ObjectVersion observed) {
 
     /**
-     * Returns how the object differs from the observation; empty if it does not. An object that was found is remembered,
-     * so that the next decision is not based on an older view.
+     * Returns how the object differs from the observation; empty if it is unchanged. A changed object is recorded, so
+     * that the next decision is not based on an older view.
      *
-     * @param there the object as it is now
+     * @param live the object in its current state
      */
-    Optional<Outcome> staleness(Optional<? extends HasMetadata> there, RecentWrites writes) {
-        Optional<String> difference = there.isPresent()
-                ? difference(there.get())
+    Optional<Outcome> staleness(Optional<? extends HasMetadata> live, RecentWrites writes) {
+        Optional<String> difference = live.isPresent()
+                ? difference(live.get())
                 : Optional.of("was deleted").filter(gone -> observed.exists());
         if (difference.isPresent()) {
-            there.ifPresent(object -> writes.found(names, object));
+            live.ifPresent(object -> writes.found(names, object));
         }
         return difference.map(what -> new Outcome.Stale(label + " " + what + " since it was observed; expected "
                 + (observed.exists() ? "the object with UID " + observed.uid() + " unchanged" : "no object")));
     }
 
-    private Optional<String> difference(HasMetadata there) {
-        ObjectVersion now = ObjectVersions.of(there);
+    private Optional<String> difference(HasMetadata live) {
+        ObjectVersion now = ObjectVersions.of(live);
         if (!observed.exists()) {
-            // An object that lost our labels is not in the watches, so the observation had none although it exists.
-            return Optional.of("was created").filter(created -> names.isOurs(there));
+            // The watches miss an object that lost our labels, so it can exist without having been observed.
+            return Optional.of("was created").filter(created -> names.isOurs(live));
         }
         if (!now.uid().equals(observed.uid())) {
             return Optional.of("was replaced");

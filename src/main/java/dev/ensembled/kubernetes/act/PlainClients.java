@@ -12,11 +12,11 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The clients that would lose their connections if the port without TLS were closed. */
+/** The clients that would be disconnected if the plaintext port were closed. */
 public record PlainClients(Administration administration) {
-    private static final int MOST_NAMED = 5;
+    private static final int MAX_LISTED = 5;
 
-    /** Checks that no client has a session at the port without TLS of any server. */
+    /** Checks that no client has a session on any server's plaintext port. */
     public Outcome haveLeft(ObjectNames names, EnsembleObjects live) {
         Map<String, Long> sessions = ClientPorts.of(names, live, Optional::empty).plain().values().stream()
                 .flatMap(port -> administration.clients(port).stream())
@@ -26,10 +26,10 @@ public record PlainClients(Administration administration) {
 
     private static String describe(Map<String, Long> sessions) {
         String first = sessions.entrySet().stream()
-                .limit(MOST_NAMED)
+                .limit(MAX_LISTED)
                 .map(client -> client.getKey() + " (sessions: " + client.getValue() + ")")
                 .collect(Collectors.joining(", "));
-        int others = sessions.size() - MOST_NAMED;
+        int others = sessions.size() - MAX_LISTED;
         return "clients are connected to port 2181, without TLS: " + first
                 + (others > 0 ? " and " + others + " more" : "")
                 + ". Move them to the port with TLS, or set spec.tls.client.required to false";

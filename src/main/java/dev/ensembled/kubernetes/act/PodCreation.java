@@ -24,7 +24,10 @@ import java.util.stream.IntStream;
 /** Creates pods and PVCs in place of the StatefulSet controller, for the ordinals that it does not reach. */
 record PodCreation(KubernetesClient client, RecentWrites writes) {
 
-    /** Reads the StatefulSet and the pod again, so a cache that is behind cannot cause a pod that the controller would not create. */
+    /**
+     * Creates a member's pod or its missing PVCs. Reads the StatefulSet and the pod again, so that a stale cache cannot
+     * lead to a pod that the controller would not create.
+     */
     Outcome take(Desired desired, Step.CreatePod step) {
         ObjectNames names = ObjectNames.of(desired);
         String name = names.pod(step.member());
@@ -37,20 +40,20 @@ record PodCreation(KubernetesClient client, RecentWrites writes) {
                 return new Outcome.Stale("StatefulSet/" + names.statefulSet() + " changed since it was observed");
             }
             StatefulSetPods pods = new StatefulSetPods(set.get());
-            Pod present = client.pods()
+            Pod existing = client.pods()
                     .inNamespace(names.id().namespace())
                     .withName(name)
                     .get();
-            return present == null ? create(names, pods, name) : complete(names, pods, present, step.instance());
+            return existing == null ? create(names, pods, name) : complete(names, pods, existing, step.instance());
         });
     }
 
     private Outcome create(ObjectNames names, StatefulSetPods pods, String name) {
         for (PersistentVolumeClaim claim : pods.claims(name)) {
-            PersistentVolumeClaim present = client.resource(claim).get();
-            if (present == null) {
+            PersistentVolumeClaim existing = client.resource(claim).get();
+            if (existing == null) {
                 create(names, claim);
-            } else if (present.isMarkedForDeletion()) {
+            } else if (existing.isMarkedForDeletion()) {
                 return blocked(
                         "create pod " + name + ": PVC " + claim.getMetadata().getName() + " is being deleted");
             }
@@ -59,17 +62,17 @@ record PodCreation(KubernetesClient client, RecentWrites writes) {
         return new Outcome.Applied();
     }
 
-    private Outcome complete(ObjectNames names, StatefulSetPods pods, Pod present, Optional<Instance> observed) {
-        String name = present.getMetadata().getName();
-        if (!names.isOurs(present)) {
+    private Outcome complete(ObjectNames names, StatefulSetPods pods, Pod existing, Optional<Instance> observed) {
+        String name = existing.getMetadata().getName();
+        if (!names.isOurs(existing)) {
             return blocked("create pod " + name + ": another pod has that name");
         }
         if (!observed.map(Instance::uid)
-                .equals(Optional.of(present.getMetadata().getUid()))) {
-            writes.found(names, present);
+                .equals(Optional.of(existing.getMetadata().getUid()))) {
+            writes.found(names, existing);
             return new Outcome.Stale("pod " + name + " was created since it was observed");
         }
-        if (IncompletePods.hasEnded(present)) {
+        if (IncompletePods.hasEnded(existing)) {
             return new Disruptions(client, writes).delete(names, observed.orElseThrow());
         }
         return createMissing(names, pods.claims(name))
@@ -78,14 +81,14 @@ record PodCreation(KubernetesClient client, RecentWrites writes) {
     }
 
     /**
-     * Prepares a StatefulSet with an additional claim template. Until its last old pod has been restarted, the controller fails on that pod and
-     * the daemon has to create the others. So this proves beforehand that it may, and creates the new PVCs while a quota can still reject them
-     * without costing a server.
+     * Prepares for a StatefulSet with an additional claim template. Until the last old pod has been restarted, the
+     * controller fails on that pod, and the daemon has to create the other pods. This method checks in advance that the
+     * daemon may do so. It also creates the new PVCs now, while a rejection by a quota does not cost a server.
      */
-    Outcome prepareForNewClaims(Desired desired, StatefulSet present, StatefulSet next) {
+    Outcome prepareForNewClaims(Desired desired, StatefulSet existing, StatefulSet next) {
         ObjectNames names = ObjectNames.of(desired);
-        int replicas = ObjectShapes.replicas(present);
-        StatefulSetPods before = new StatefulSetPods(present);
+        int replicas = ObjectShapes.replicas(existing);
+        StatefulSetPods before = new StatefulSetPods(existing);
         StatefulSetPods after = new StatefulSetPods(next);
         List<PersistentVolumeClaim> added = IntStream.range(0, replicas)
                 .mapToObj(ordinal -> names.pod(desired.firstId() + ordinal))
@@ -110,7 +113,7 @@ record PodCreation(KubernetesClient client, RecentWrites writes) {
                 .orElse(created);
     }
 
-    /** Returns whether any PVC was missing. */
+    /** Creates the PVCs that are missing, and returns whether there were any. */
     private boolean createMissing(ObjectNames names, List<PersistentVolumeClaim> claims) {
         List<PersistentVolumeClaim> missing = claims.stream()
                 .filter(claim -> client.resource(claim).get() == null)

@@ -14,9 +14,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A quota that is exceeded by a pod, as the API server reports it.
+ * A ResourceQuota that a pod would exceed, parsed from the API server's message.
  *
- * @param requested by the pod, of the resources that are exceeded
+ * @param requested the pod's requests for the exceeded resources
  */
 record QuotaRefusal(Map<String, BigDecimal> requested, Map<String, BigDecimal> used, Map<String, BigDecimal> limited) {
     private static final Pattern MESSAGE =
@@ -33,9 +33,9 @@ record QuotaRefusal(Map<String, BigDecimal> requested, Map<String, BigDecimal> u
     private static Map<String, BigDecimal> amounts(String list) {
         Map<String, BigDecimal> amounts = new TreeMap<>();
         for (String entry : list.split(",", -1)) {
-            int sign = entry.indexOf('=');
-            if (sign > 0) {
-                amounts.put(entry.substring(0, sign), amount(Quantity.parse(entry.substring(sign + 1))));
+            int separator = entry.indexOf('=');
+            if (separator > 0) {
+                amounts.put(entry.substring(0, separator), amount(Quantity.parse(entry.substring(separator + 1))));
             }
         }
         return amounts;
@@ -45,37 +45,40 @@ record QuotaRefusal(Map<String, BigDecimal> requested, Map<String, BigDecimal> u
         return quantity == null ? BigDecimal.ZERO : Quantity.getAmountInBytes(quantity);
     }
 
-    /** Whether the quota has room for the pod as soon as this one, which it counts too, is gone. */
-    boolean endsWithout(PodSpec present) {
+    /** Whether the new pod fits once the current pod, which also counts against the quota, is gone. */
+    boolean fitsWithout(PodSpec current) {
         return requested.entrySet().stream()
                 .allMatch(entry -> used.getOrDefault(entry.getKey(), BigDecimal.ZERO)
-                                .subtract(usedBy(present, entry.getKey()))
+                                .subtract(usedBy(current, entry.getKey()))
                                 .add(entry.getValue())
                                 .compareTo(limited.getOrDefault(entry.getKey(), BigDecimal.ZERO))
                         <= 0);
     }
 
-    /** As the quota counts it: the containers together, or the largest init container. */
+    /**
+     * Returns a pod's usage as a quota counts it: the sum of the containers or the largest init container, whichever is
+     * greater.
+     */
     private static BigDecimal usedBy(PodSpec pod, String resource) {
         if (resource.equals("pods") || resource.equals("count/pods")) {
             return BigDecimal.ONE;
         }
         boolean limit = resource.startsWith("limits.");
         String name = resource.replaceFirst("^(limits|requests)\\.", "");
-        BigDecimal together = BigDecimal.ZERO;
+        BigDecimal sum = BigDecimal.ZERO;
         for (Container container : pod.getContainers()) {
-            together = together.add(of(container, limit, name));
+            sum = sum.add(of(container, limit, name));
         }
         BigDecimal largest = BigDecimal.ZERO;
         for (Container init : Objects.requireNonNullElse(pod.getInitContainers(), List.<Container>of())) {
-            // A sidecar runs beside the containers
+            // A sidecar runs alongside the containers.
             if ("Always".equals(init.getRestartPolicy())) {
-                together = together.add(of(init, limit, name));
+                sum = sum.add(of(init, limit, name));
             }
             largest = largest.max(of(init, limit, name));
         }
         Map<String, Quantity> overhead = Objects.requireNonNullElse(pod.getOverhead(), Map.of());
-        return together.max(largest).add(amount(overhead.get(name)));
+        return sum.max(largest).add(amount(overhead.get(name)));
     }
 
     private static BigDecimal of(Container container, boolean limit, String name) {

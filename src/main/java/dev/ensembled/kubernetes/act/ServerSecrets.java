@@ -18,8 +18,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The Secrets with which the servers of an ensemble start: the password of their super user, their certificates, and the users of clients.
- * Servers read them only when they start, so the pod template has a fingerprint of each, and another fingerprint leads to restarts.
+ * The Secrets that an ensemble's servers start with: the super user's password, the certificates, and the client users.
+ * Servers read them only at startup, so the pod template has a fingerprint of each, and a new fingerprint causes a
+ * rolling restart.
  */
 public record ServerSecrets(SuperUserSecrets superUser, ServerCertificates certificates, UserSecrets users) {
     public static ServerSecrets of(KubernetesClient client, Clock clock) {
@@ -37,12 +38,15 @@ public record ServerSecrets(SuperUserSecrets superUser, ServerCertificates certi
         return states;
     }
 
-    /** Returns why servers cannot use the users that the spec asks for, while they have others; empty if that is not so. */
+    /** Returns why the desired users are unusable, if the servers already run with users; otherwise an empty string. */
     public String problemOfUsers(Desired desired, Workload servers) {
         return servers.users().flatMap(inUse -> users.problem(desired)).orElse("");
     }
 
-    /** Creates and corrects what servers need, and returns the first failure. No Secret keeps a certificate from being renewed. */
+    /**
+     * Creates or repairs the Secrets, and returns the first failure. A failure of one Secret never blocks certificate
+     * renewal.
+     */
     Outcome ensure(Desired desired, Workload servers) {
         return superUser
                 .ensure(desired)
@@ -50,7 +54,10 @@ public record ServerSecrets(SuperUserSecrets superUser, ServerCertificates certi
                 .and(certificates.ensure(desired, servers.certificates(), servers::aspects));
     }
 
-    /** Servers that have users keep them while others cannot be used: this must not keep the other objects from being applied. */
+    /**
+     * Servers that already have users keep them while the new ones are unusable, which must not block the other
+     * objects.
+     */
     private Outcome checkUsers(Desired desired, Workload servers) {
         Outcome checked = users.check(desired);
         return checked.isApplied() || servers.users().isPresent() ? new Outcome.Applied() : checked;
@@ -59,11 +66,12 @@ public record ServerSecrets(SuperUserSecrets superUser, ServerCertificates certi
     /** Returns this shape with the fingerprints of the certificates and the users. */
     Shape fingerprinted(Shape shape, Desired desired, Workload servers) {
         ObjectNames names = ObjectNames.of(desired);
-        ServerTls last = ServerTls.of(desired);
+        ServerTls desiredTls = ServerTls.of(desired);
         boolean quorumTls =
-                last.uses(CertificateUse.QUORUM) || servers.certificates().contains(CertificateUse.QUORUM);
-        ServerTls now = quorumTls ? last.withQuorum(ObjectShapes.quorumTls(desired, servers)) : last;
+                desiredTls.uses(CertificateUse.QUORUM) || servers.certificates().contains(CertificateUse.QUORUM);
+        ServerTls currentTls = quorumTls ? desiredTls.withQuorum(ObjectShapes.quorumTls(desired, servers)) : desiredTls;
         String salt = superUser.passwords(names).stream().findFirst().orElse("");
-        return shape.with(certificates.withCertificates(desired, now)).with(users.of(desired, salt, servers.users()));
+        return shape.with(certificates.withCertificates(desired, currentTls))
+                .with(users.of(desired, salt, servers.users()));
     }
 }

@@ -25,7 +25,10 @@ public final class SpentPermits {
 
     private final KubernetesClient client;
     private final RecentWrites writes;
-    /** During a rolling restart there are several cycles a second, and an admission policy may reject each attempt. */
+    /**
+     * Throttles the attempts: a rolling restart runs several cycles a second, and an admission policy may reject each
+     * one.
+     */
     private final ThrottledLookup<Pod> attempts;
 
     public SpentPermits(KubernetesClient client, RecentWrites writes, Clock clock) {
@@ -34,7 +37,7 @@ public final class SpentPermits {
         this.attempts = new ThrottledLookup<>(clock);
     }
 
-    /** Removes the permit of a pod, unless the pod has changed: it may have got a new permit meanwhile. */
+    /** Removes a pod's permit, unless the pod has changed, because it may have received a new permit since. */
     public void remove(ObjectNames names, Instance instance) {
         attempts.ask(instance.uid() + "/" + instance.version(), () -> {
             attempt(names, instance);

@@ -38,15 +38,15 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * The steps that change where members run and what they start with: start permits, fewer replicas, larger claims, and the
- * re-creation of the StatefulSet around its pods.
+ * The steps that change where members run and what they start with: start permits, scale-down, volume expansion, and
+ * recreating the StatefulSet around its pods.
  */
 public record StatefulSetOperations(KubernetesClient client, RecentWrites writes) {
-    private static final Outcome TAKEN = new Outcome.Applied();
-    private static final Duration GONE_WITHIN = Duration.ofSeconds(8);
+    private static final Outcome SUCCESS = new Outcome.Applied();
+    private static final Duration DELETION_TIMEOUT = Duration.ofSeconds(8);
     private static final long POLL_MILLIS = 100;
 
-    /** Gives a pod its start permit, if it still is as it was observed. */
+    /** Gives a pod its start permit, if the pod is unchanged since the observation. */
     public Outcome permit(Desired desired, Step.PermitStart step) {
         ObjectNames names = ObjectNames.of(desired);
         String text = StartPermitText.text(
@@ -74,21 +74,24 @@ public record StatefulSetOperations(KubernetesClient client, RecentWrites writes
                 return new Outcome.Stale("pod " + step.instance().name() + " no longer exists");
             }
             writes.wrote(names, patched);
-            return TAKEN;
+            return SUCCESS;
         });
     }
 
-    /** Removes replicas from the highest ordinal on, if the StatefulSet still is as it was observed; their claims stay. */
+    /**
+     * Removes the replicas with the highest ordinals, if the StatefulSet is unchanged since the observation. Their PVCs
+     * stay.
+     */
     public Outcome scaleDown(ObjectNames names, Manifests fewer, Step.ScaleDown scaleDown) {
         Optional<StatefulSet> live = set(names);
-        String seen = scaleDown.observed().version();
-        if (live.filter(set -> version(set).equals(seen)).isEmpty()) {
+        String observedVersion = scaleDown.observed().version();
+        if (live.filter(set -> version(set).equals(observedVersion)).isEmpty()) {
             return new Outcome.Stale("StatefulSet/" + names.statefulSet() + " changed since it was observed");
         }
         return ApiFailure.expecting(scaleDown.describe(), () -> apply(names, live, fewer.statefulSet()));
     }
 
-    /** Writes the pod template of a former revision, which Kubernetes keeps in a ControllerRevision. */
+    /** Writes the pod template of a previous revision, which Kubernetes keeps in a ControllerRevision. */
     public Outcome withdraw(ObjectNames names, Manifests wanted, Step.Withdraw step) {
         return ApiFailure.expecting(step.describe(), () -> {
             Optional<StatefulSet> live = set(names);
@@ -116,7 +119,7 @@ public record StatefulSetOperations(KubernetesClient client, RecentWrites writes
         });
     }
 
-    /** Whether the StatefulSet still is the one on which a scale-down was decided. */
+    /** Whether the StatefulSet is unchanged since the scale-down was decided. */
     public boolean isAsObserved(ObjectNames names, Step.ScaleDown scaleDown) {
         return set(names)
                 .map(StatefulSetOperations::version)
@@ -124,7 +127,9 @@ public record StatefulSetOperations(KubernetesClient client, RecentWrites writes
                 .isPresent();
     }
 
-    /** Raises the size that a claim requests, if it still requests the observed size: no volume can shrink. */
+    /**
+     * Raises a PVC's requested size, but only if it still requests the observed size, because a volume cannot shrink.
+     */
     public Outcome expand(ObjectNames names, Step.Expand expand) {
         return ApiFailure.expecting(expand.describe(), () -> {
             Resource<PersistentVolumeClaim> claim = client.persistentVolumeClaims()
@@ -144,22 +149,22 @@ public record StatefulSetOperations(KubernetesClient client, RecentWrites writes
                 return new Outcome.Stale("claim " + expand.volume().claim() + " no longer exists");
             }
             writes.wrote(names, patched);
-            return TAKEN;
+            return SUCCESS;
         });
     }
 
     /**
-     * Deletes the StatefulSet without its pods, and applies it again; it adopts the pods by their labels. Claims without a volume go
-     * with it, so that others are made from the new templates. A daemon that is killed in between leaves a missing StatefulSet, and
-     * the next cycle applies it.
+     * Deletes the StatefulSet without its pods and applies it again; the new one adopts the pods by their labels.
+     * Unbound PVCs are deleted too, so that they are recreated from the new templates. If the daemon is killed in
+     * between, the next cycle finds the StatefulSet missing and applies it.
      */
     public Outcome rebuild(Desired desired, Shape shape, Step.RecreateStatefulSet rebuild) {
         ObjectNames names = ObjectNames.of(desired);
-        StatefulSet anew =
+        StatefulSet replacement =
                 Manifests.of(desired, shape.withWantedVolumes(desired)).statefulSet();
         return ApiFailure.expecting(rebuild.describe(), () -> {
             Optional<StatefulSet> live = set(names);
-            // A daemon that was killed in between has deleted it.
+            // The StatefulSet is absent if a daemon was killed after deleting it.
             Optional<Outcome> stale = live.flatMap(
                     set -> new ObservedObject(names, "StatefulSet/" + names.statefulSet(), rebuild.observed())
                             .staleness(live, writes));
@@ -168,41 +173,43 @@ public record StatefulSetOperations(KubernetesClient client, RecentWrites writes
             }
             if (live.isPresent()) {
                 EmptyClaims empty = EmptyClaims.of(client, names, live.get());
-                if (wouldStrandLog(desired, live.get(), anew)) {
+                if (wouldStrandLog(desired, live.get(), replacement)) {
                     return new Outcome.Stale("a server has got its log volume since it was observed");
                 }
                 empty.tryRelease();
-                Outcome prepared = new PodCreation(client, writes).prepareForNewClaims(desired, live.get(), anew);
+                Outcome prepared =
+                        new PodCreation(client, writes).prepareForNewClaims(desired, live.get(), replacement);
                 if (!prepared.isApplied()) {
                     return prepared;
                 }
                 orphan(names, live.get());
-                if (!isGone(() -> !exists(names, live.get()))) {
+                if (!awaitDeletion(() -> !exists(names, live.get()))) {
                     return new Outcome.Stale("StatefulSet/" + names.statefulSet() + " is not deleted yet");
                 }
                 empty.release();
-                if (!isGone(empty::areGone)) {
+                if (!awaitDeletion(empty::areGone)) {
                     return new Outcome.Stale("PVCs without a volume are not deleted yet");
                 }
             }
             writes.removed(names, "StatefulSet", names.statefulSet());
-            Outcome created = apply(names, Optional.empty(), anew);
-            live.filter(names::isOurs).ifPresent(former -> restoreFieldsOfOthers(names, former));
+            Outcome created = apply(names, Optional.empty(), replacement);
+            live.filter(names::isOurs).ifPresent(previous -> restoreForeignFields(names, previous));
             return created;
         });
     }
 
     /**
-     * Gives the new StatefulSet what other managers had added to the pod template of the former one, such as the annotation of
-     * {@code kubectl rollout restart}. Without it, the template would be another revision, and every server would be restarted.
+     * Copies what other field managers added to the previous StatefulSet's pod template, such as the annotation from
+     * {@code kubectl rollout restart}. Without these fields, the template would be a new revision, and every server
+     * would be restarted.
      */
-    private void restoreFieldsOfOthers(ObjectNames names, StatefulSet former) {
-        FieldOwner.fieldsByManager(CanonicalJson.tree(former)).forEach((manager, fields) -> {
+    private void restoreForeignFields(ObjectNames names, StatefulSet previous) {
+        FieldOwner.fieldsByManager(CanonicalJson.tree(previous)).forEach((manager, fields) -> {
             if (manager.equals(RecentWrites.FIELD_MANAGER)
                     || fields.at("/spec/template").isEmpty()) {
                 return;
             }
-            StatefulSet theirs = new StatefulSetBuilder()
+            StatefulSet foreignFields = new StatefulSetBuilder()
                     .withNewMetadata()
                     .withNamespace(names.id().namespace())
                     .withName(names.statefulSet())
@@ -215,22 +222,23 @@ public record StatefulSetOperations(KubernetesClient client, RecentWrites writes
             // A conflict with our own fields means that the template has changed anyway.
             ApiFailure.expecting("restore the fields of " + manager, () -> {
                 writes.wrote(
-                        names, client.resource(theirs).fieldManager(manager).serverSideApply());
-                return TAKEN;
+                        names,
+                        client.resource(foreignFields).fieldManager(manager).serverSideApply());
+                return SUCCESS;
             });
         });
     }
 
     /**
-     * Whether a claim template would be dropped although a server may have moved its log to such a volume. This is read after the PVCs without a
-     * volume: one that is bound later fails the precondition of its release.
+     * Whether a claim template would be dropped although a server may have moved its log to such a volume. Call this
+     * after reading the unbound PVCs: a PVC that is bound later then fails the precondition of its release.
      */
-    private boolean wouldStrandLog(Desired desired, StatefulSet present, StatefulSet next) {
+    private boolean wouldStrandLog(Desired desired, StatefulSet current, StatefulSet next) {
         ObjectNames names = ObjectNames.of(desired);
-        return names.isOurs(present)
-                && ObjectShapes.hasLogTemplate(names, present)
+        return names.isOurs(current)
+                && ObjectShapes.hasLogTemplate(names, current)
                 && !ObjectShapes.hasLogTemplate(names, next)
-                && !ObjectShapes.lags(desired, present, new FreshObjects(client).read(names));
+                && !ObjectShapes.lags(desired, current, new FreshObjects(client).read(names));
     }
 
     private void orphan(ObjectNames names, StatefulSet live) {
@@ -253,17 +261,17 @@ public record StatefulSetOperations(KubernetesClient client, RecentWrites writes
         return set(names).filter(set -> set.getMetadata().getUid().equals(uid)).isPresent();
     }
 
-    private static boolean isGone(BooleanSupplier gone) {
-        long end = System.nanoTime() + GONE_WITHIN.toNanos();
+    private static boolean awaitDeletion(BooleanSupplier gone) {
+        long deadline = System.nanoTime() + DELETION_TIMEOUT.toNanos();
         while (!gone.getAsBoolean()) {
-            if (System.nanoTime() > end || !slept()) {
+            if (System.nanoTime() > deadline || !pause()) {
                 return false;
             }
         }
         return true;
     }
 
-    private static boolean slept() {
+    private static boolean pause() {
         try {
             Thread.sleep(POLL_MILLIS);
             return true;
@@ -280,7 +288,7 @@ public record StatefulSetOperations(KubernetesClient client, RecentWrites writes
                         .fieldManager(RecentWrites.FIELD_MANAGER)
                         .forceConflicts()
                         .serverSideApply());
-        return TAKEN;
+        return SUCCESS;
     }
 
     private Optional<StatefulSet> set(ObjectNames names) {

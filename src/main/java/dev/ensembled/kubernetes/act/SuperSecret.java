@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The Secret of a super user: the password, what servers are given of it, and after a rotation the previous password. Its
- * text is never disclosed.
+ * The super user's Secret: the password, the values that servers get in its place, and the previous password after a
+ * rotation. Its content is never disclosed.
  */
 record SuperSecret(Secret secret) {
     private static final String PASSWORD = "password";
@@ -25,7 +25,6 @@ record SuperSecret(Secret secret) {
     private static final String DIGEST = "digest";
     private static final String ROTATION = "ensembled.dev/rotation";
 
-    /** Creates a new Secret. */
     static Secret create(ObjectNames names, int rotation) {
         Secret empty = new SecretBuilder()
                 .withNewMetadata()
@@ -39,8 +38,9 @@ record SuperSecret(Secret secret) {
     }
 
     /**
-     * Returns this Secret as it should be: with another password if that is requested or if there is none, and with the
-     * digest of its password in any case. The update applies only if the Secret has not changed since it was read.
+     * Returns this Secret in its desired state. The password is replaced if a rotation is requested or the password is
+     * missing, and the digest is always recomputed. The update applies only if the Secret has not changed since it was
+     * read.
      */
     Secret renewed(int requestedRotation) {
         Secret renewed = new SecretBuilder(secret)
@@ -56,21 +56,21 @@ record SuperSecret(Secret secret) {
                         .orElseGet(() -> SuperCredentials.create(Math.max(rotation(), requestedRotation))));
     }
 
-    /** Whether the digest is that of the password. */
-    boolean whole() {
+    /** Whether the digest matches the password. */
+    boolean isConsistent() {
         return value(PASSWORD)
                 .map(SuperPassword::new)
                 .map(SuperPassword::digest)
                 .equals(digest());
     }
 
-    /** Whether servers can be given the password with which ensembled logs in by SASL. */
+    /** Whether the Secret has the SASL login that servers need to authenticate ensembled. */
     boolean hasLogin() {
         return value(PASSWORD).map(SuperPassword::new).map(SuperPassword::login).equals(value(SaslUsers.LOGIN));
     }
 
-    /** Whether the Secret is marked as not to be managed by other tools. */
-    boolean marked() {
+    /** Whether the Secret has the annotations that keep other tools from managing it. */
+    boolean hasOptOut() {
         return OptOut.isSaidBy(secret.getMetadata().getAnnotations());
     }
 

@@ -19,12 +19,12 @@ import java.util.Optional;
 import org.jboss.logging.Logger;
 
 /**
- * Keeps the super user's password of each ensemble in a Secret {@code NAME-super}, which is created once. Thread-safe.
+ * Keeps each ensemble's super user password in the Secret {@code NAME-super}, which is created once. Thread-safe.
  *
- * <p>Servers know only a digest, which they read when they start. So a new password requires a restart of each server, one
- * by one: the pod template contains a fingerprint of the digest. Until then the previous password is tried too. If the
- * Secret is deleted, both are lost: a new password is created, and the servers accept no reconfiguration until they have
- * been restarted with it, so these restarts come first.
+ * <p>Servers know only a digest, which they read at startup. A new password therefore needs a rolling restart, which a
+ * fingerprint of the digest in the pod template triggers. Until then, the previous password is tried too. If the Secret
+ * is deleted, both passwords are lost and a new one is generated. The servers then reject every reconfiguration until
+ * they have been restarted, so these restarts come first.
  */
 public final class SuperUserSecrets {
     private static final Logger LOG = Logger.getLogger(SuperUserSecrets.class);
@@ -41,13 +41,13 @@ public final class SuperUserSecrets {
     public ObjectState state(Desired desired, boolean formed) {
         ObjectNames names = new ObjectNames(desired.id());
         State state =
-                remembered(names).map(secret -> state(secret, desired)).orElse(formed ? State.DRIFTED : State.MISSING);
+                cached(names).map(secret -> state(secret, desired)).orElse(formed ? State.DRIFTED : State.MISSING);
         return new ObjectState("Secret", names.superSecret(), state, List.of(), "");
     }
 
     /** Returns a fingerprint that distinguishes digests without disclosing them; empty if there is no digest. */
     public String fingerprint(ObjectNames names) {
-        return remembered(names)
+        return cached(names)
                 .map(SuperSecret::new)
                 .flatMap(SuperSecret::digest)
                 .map(digest -> Digest.of(digest))
@@ -56,28 +56,26 @@ public final class SuperUserSecrets {
 
     /** Returns all passwords that a server may know, the newest first. */
     public List<String> passwords(ObjectNames names) {
-        return remembered(names)
-                .map(secret -> new SuperSecret(secret).passwords())
-                .orElse(List.of());
+        return cached(names).map(secret -> new SuperSecret(secret).passwords()).orElse(List.of());
     }
 
-    /** Creates the Secret, or corrects it. */
+    /** Creates or repairs the Secret. */
     public Outcome ensure(Desired desired) {
         ObjectNames names = new ObjectNames(desired.id());
         forget(names);
-        Optional<Secret> there = remembered(names);
-        if (there.isPresent() && !names.isOurs(there.get())) {
+        Optional<Secret> existing = cached(names);
+        if (existing.isPresent() && !names.isOurs(existing.get())) {
             return new Outcome.Blocked(
                     Gate.FOREIGN_OBJECT,
                     "Secret/" + names.superSecret()
                             + " already exists and is not managed by ensembled: rename the ensemble, or delete the Secret");
         }
-        if (there.isPresent() && state(there.get(), desired) == State.CURRENT) {
+        if (existing.isPresent() && state(existing.get(), desired) == State.CURRENT) {
             return new Outcome.Applied();
         }
         int rotation = desired.spec().credentials().rotation();
         return ApiFailure.expecting("write Secret/" + names.superSecret(), () -> {
-            write(names, there, rotation);
+            write(names, existing, rotation);
             forget(names);
             LogEntry.of("super user credentials written")
                     .with(LogKey.ENSEMBLE, names.id())
@@ -87,11 +85,11 @@ public final class SuperUserSecrets {
         });
     }
 
-    private void write(ObjectNames names, Optional<Secret> there, int rotation) {
-        if (there.isEmpty()) {
+    private void write(ObjectNames names, Optional<Secret> existing, int rotation) {
+        if (existing.isEmpty()) {
             client.resource(SuperSecret.create(names, rotation)).create();
         } else {
-            client.resource(new SuperSecret(there.get()).renewed(rotation))
+            client.resource(new SuperSecret(existing.get()).renewed(rotation))
                     .fieldManager(RecentWrites.FIELD_MANAGER)
                     .forceConflicts()
                     .serverSideApply();
@@ -100,16 +98,16 @@ public final class SuperUserSecrets {
 
     private static State state(Secret secret, Desired desired) {
         SuperSecret found = new SuperSecret(secret);
-        if (!found.whole()) {
+        if (!found.isConsistent()) {
             return State.DRIFTED;
         }
         boolean complete = found.hasLogin() || !desired.spec().credentials().users();
-        return found.rotation() < desired.spec().credentials().rotation() || !found.marked() || !complete
+        return found.rotation() < desired.spec().credentials().rotation() || !found.hasOptOut() || !complete
                 ? State.OUTDATED
                 : State.CURRENT;
     }
 
-    private Optional<Secret> remembered(ObjectNames names) {
+    private Optional<Secret> cached(ObjectNames names) {
         return secrets.getOrFail(names.id().namespace(), names.superSecret());
     }
 

@@ -1,2 +1,2 @@
-/** The changes of objects that a step asks for. */
+/** Executes steps by changing Kubernetes objects. */
 package dev.ensembled.kubernetes.act;

@@ -8,24 +8,24 @@ import java.util.List;
 import java.util.function.IntFunction;
 
 /**
- * Requests to ZooKeeper itself, as its super user. Each call ends within its own deadline, and may throw a
- * {@link dev.ensembled.reconciler.cycle.RetryLaterException}. Thread-safe.
+ * Requests to ZooKeeper itself, sent as the super user. Each call enforces its own deadline, and may throw a {@link
+ * dev.ensembled.reconciler.cycle.RetryLaterException}. Thread-safe.
  */
 public interface Administration {
 
     /**
      * Changes the committed configuration.
      *
-     * @param endpoints the endpoints of each server, by its id
-     * @param passwords of the super user, the newest first: a server that has not been restarted since a rotation accepts
-     *     the previous one
+     * @param endpoints the endpoints of each server, by server id
+     * @param passwords the super user's passwords, newest first; a server that has not been restarted since a rotation
+     *     accepts only the previous one
      */
     Outcome reconfigure(Step.Reconfigure step, IntFunction<Endpoint> endpoints, List<String> passwords);
 
     /**
-     * Returns the addresses of the clients that have a session at a port of a server, one for each session.
+     * Returns the client address of each session on one port of a server.
      *
-     * @param port without TLS, since a server reports only the clients of the port at which it is asked
+     * @param port the plaintext port, because a server lists only the clients of the port that is queried
      */
     List<String> clients(HostPort port);
 

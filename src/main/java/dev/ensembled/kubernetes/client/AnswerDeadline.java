@@ -10,20 +10,21 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ends a request whose answer is not complete in time. The client itself limits only the time until an answer begins, so a slow
- * server could hold a worker for as long as it sends anything. Watches have no end, and no deadline.
+ * Cancels a request whose response does not complete in time. The client's own timeout covers only the wait for the
+ * start of the response, so a slow server could block a worker for as long as it keeps sending. Watches are open-ended
+ * and have no deadline.
  *
- * @param limit from the begin of the request to the end of its answer
+ * @param limit the time from the start of the request to the end of the response
  */
 record AnswerDeadline(Duration limit) implements Interceptor {
     static final String NAME = "answer-deadline";
 
-    /** Takes the parts of an answer; the client hands it over again when the answer begins. */
-    private record Timed(AsyncBody.Consumer<List<ByteBuffer>> next, long began)
+    /** Carries the request's start time: the client passes this consumer to {@code after} when the response begins. */
+    private record Timed(AsyncBody.Consumer<List<ByteBuffer>> next, long startNanos)
             implements AsyncBody.Consumer<List<ByteBuffer>> {
         @Override
-        public void consume(List<ByteBuffer> part, AsyncBody answer) throws Exception {
-            next.consume(part, answer);
+        public void consume(List<ByteBuffer> chunk, AsyncBody body) throws Exception {
+            next.consume(chunk, body);
         }
     }
 
@@ -36,13 +37,13 @@ record AnswerDeadline(Duration limit) implements Interceptor {
 
     @Override
     public void after(HttpRequest request, HttpResponse<?> response, AsyncBody.Consumer<List<ByteBuffer>> consumer) {
-        if (consumer instanceof Timed timed && response.body() instanceof AsyncBody answer) {
-            long left = limit.toNanos() - (System.nanoTime() - timed.began());
-            var unused = answer.done()
-                    .orTimeout(Math.max(0, left), TimeUnit.NANOSECONDS)
+        if (consumer instanceof Timed timed && response.body() instanceof AsyncBody body) {
+            long remaining = limit.toNanos() - (System.nanoTime() - timed.startNanos());
+            var unused = body.done()
+                    .orTimeout(Math.max(0, remaining), TimeUnit.NANOSECONDS)
                     .whenComplete((done, failure) -> {
                         if (failure != null) {
-                            answer.cancel();
+                            body.cancel();
                         }
                     });
         }

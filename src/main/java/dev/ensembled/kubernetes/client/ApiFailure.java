@@ -15,45 +15,45 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** What a failed call to the API server means. */
+/** Classifies a failed call to the API server. */
 public record ApiFailure(KubernetesClientException cause) {
     private static final int TOO_MANY_REQUESTS = 429;
     private static final int UNPROCESSABLE = 422;
     private static final Pattern AUTHORIZER = Pattern.compile("User \"[^\"]*\" cannot ");
-    private static final String MISSING_RIGHT =
+    private static final String PERMISSION_ADVICE =
             ". Add this permission to the daemon's Role in that namespace (docs/kubernetes.md, Rights)";
     private static final String SEVERAL_BUDGETS = "more than one PodDisruptionBudget";
 
     /**
-     * Makes a call of which every failure is one to retry.
+     * Makes a call for which every failure is to be retried.
      *
-     * @param doing what the call does, for the message
+     * @param action a description of the call, for the error message
      */
-    public static <T> T calling(String doing, Supplier<T> call) {
+    public static <T> T calling(String action, Supplier<T> call) {
         try {
             return call.get();
         } catch (KubernetesClientException e) {
-            throw new ApiFailure(e).retryLater(doing);
+            throw new ApiFailure(e).retryLater(action);
         }
     }
 
     /**
-     * Makes a change for which some failures are expected.
+     * Makes a change, and returns a conflict or a rejection as an outcome.
      *
      * @throws RetryLaterException for any other failure
      */
-    public static Outcome expecting(String doing, Supplier<Outcome> change) {
+    public static Outcome expecting(String action, Supplier<Outcome> change) {
         try {
             return change.get();
         } catch (KubernetesClientException e) {
             ApiFailure failure = new ApiFailure(e);
             if (failure.isConflict() || failure.notFound()) {
-                return new Outcome.Stale(doing + ": " + failure.message());
+                return new Outcome.Stale(action + ": " + failure.message());
             }
             if (failure.refused() || failure.refusedByAdmission().isPresent()) {
-                return new Outcome.Blocked(Gate.REFUSED_BY_API, doing + ": " + failure.explained());
+                return new Outcome.Blocked(Gate.REFUSED_BY_API, action + ": " + failure.explained());
             }
-            throw failure.retryLater(doing);
+            throw failure.retryLater(action);
         }
     }
 
@@ -61,7 +61,7 @@ public record ApiFailure(KubernetesClientException cause) {
         return cause.getCode() == HttpURLConnection.HTTP_NOT_FOUND;
     }
 
-    /** Whether a precondition did not hold. A patch with the UID of another object is answered with 422. */
+    /** Whether a precondition failed. A patch with the wrong UID gets status 422 rather than 409. */
     public boolean isConflict() {
         return cause.getCode() == HttpURLConnection.HTTP_CONFLICT
                 || (invalid() && message().contains("metadata.uid"));
@@ -71,21 +71,24 @@ public record ApiFailure(KubernetesClientException cause) {
         return cause.getCode() == UNPROCESSABLE;
     }
 
-    /** Whether the API server refused permanently: it would refuse the same request again. */
+    /** Whether the rejection is permanent: the API server would reject the same request again. */
     public boolean refused() {
         return invalid()
                 || cause.getCode() == HttpURLConnection.HTTP_FORBIDDEN
                 || cause.getCode() == HttpURLConnection.HTTP_BAD_REQUEST;
     }
 
-    /** Whether validation or an admission controller refused what was to be stored, rather than who stores it, or when. */
+    /**
+     * Whether validation or an admission controller rejected the object's content, as opposed to the caller or the
+     * timing.
+     */
     public boolean refusedContent() {
         return refused() && !isConflict() && (invalid() || refusedByAdmission().isPresent());
     }
 
     /**
-     * Returns the gate that a budget closes; empty if something else prevents the eviction. An overloaded API server
-     * answers 429 too, but names no budget.
+     * Returns a blocked outcome if a PDB prevented the eviction; empty for any other cause. An overloaded API server
+     * also responds with 429, but names no PDB.
      */
     public Optional<Outcome> blockedByBudget() {
         String causes = status().flatMap(status -> Optional.ofNullable(status.getDetails()))
@@ -102,7 +105,7 @@ public record ApiFailure(KubernetesClientException cause) {
                 : Optional.empty();
     }
 
-    /** Returns the message of an admission controller, if it refused the request. */
+    /** Returns the message of the admission controller that rejected the request, if any. */
     public Optional<String> refusedByAdmission() {
         String message = message();
         boolean refused = message.contains("admission webhook") && message.contains("denied the request");
@@ -111,21 +114,21 @@ public record ApiFailure(KubernetesClientException cause) {
         return refused || failed || policy ? Optional.of(message) : Optional.empty();
     }
 
-    public RetryLaterException retryLater(String doing) {
-        String reason = doing + ": " + explained();
+    public RetryLaterException retryLater(String action) {
+        String reason = action + ": " + explained();
         if (isConflict()) {
             return new ChangedMeanwhileException(reason, cause);
         }
         return refused() ? new PlatformRejectionException(reason, cause) : new RetryLaterException(reason, cause);
     }
 
-    /** The message, with what to do if the daemon lacks a right. */
+    /** Returns the message, with advice added if the daemon lacks an RBAC permission. */
     public String explained() {
-        return message() + (lacksRight() ? MISSING_RIGHT : "");
+        return message() + (lacksPermission() ? PERMISSION_ADVICE : "");
     }
 
-    /** Quotas, policies and webhooks answer with the same code, and without this phrase of the authorizer. */
-    private boolean lacksRight() {
+    /** Quotas, policies and webhooks also respond with 403, but without the authorizer's phrase. */
+    private boolean lacksPermission() {
         return cause.getCode() == HttpURLConnection.HTTP_FORBIDDEN
                 && AUTHORIZER.matcher(message()).find();
     }

@@ -42,8 +42,9 @@ import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
 /**
- * The informer caches of the watched namespaces, and the listeners to their changes. Survives outages of the API server:
- * informers list again what they missed. Listeners are called on the informers' threads and must return immediately.
+ * The informer caches of the watched namespaces, and their change listeners. The cache survives API server outages,
+ * because informers relist what they missed. Listeners are called on the informers' threads and must return
+ * immediately.
  */
 public final class ClusterCache implements AutoCloseable {
     public static final ResourceDefinitionContext RESOURCE = new ResourceDefinitionContext.Builder()
@@ -56,14 +57,14 @@ public final class ClusterCache implements AutoCloseable {
 
     private static final Logger LOG = Logger.getLogger(ClusterCache.class);
 
-    /** Objects in one answer: that of a fleet would be too large for the {@link AnswerDeadline}. */
-    private static final long PAGE = 500;
+    /** The page size for lists. A whole fleet in one response would exceed the {@link AnswerDeadline}. */
+    private static final long PAGE_SIZE = 500;
 
     private static final int ACCESS_CHECK_SECONDS = 5;
 
     private final InMemoryState inMemory = new InMemoryState();
 
-    /** Its thread ends when it is idle. It is never shut down, because a watch that is being closed may still store an object. */
+    /** Never shut down, because a watch that is being closed may still store an object. The thread exits when idle. */
     private final Executor packer =
             new ThreadPoolExecutor(0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
                 Thread thread = new Thread(task, "cache-packer");
@@ -77,7 +78,7 @@ public final class ClusterCache implements AutoCloseable {
         return thread;
     });
 
-    /** The namespaces that were listed once and are refused now, with the API server's answer. */
+    /** The namespaces that were listed once but are now forbidden, with the API server's message. */
     private final Map<String, String> revoked = new ConcurrentHashMap<>();
 
     private final KubernetesClient client;
@@ -102,32 +103,32 @@ public final class ClusterCache implements AutoCloseable {
         this.client = client;
         this.namespaces = Set.copyOf(namespaces);
         this.serialization = client.getKubernetesSerialization();
-        configMaps = ours(namespace -> namespace == null
+        configMaps = watchManaged(namespace -> namespace == null
                 ? client.configMaps().inAnyNamespace()
                 : client.configMaps().inNamespace(namespace));
-        services = ours(namespace -> namespace == null
+        services = watchManaged(namespace -> namespace == null
                 ? client.services().inAnyNamespace()
                 : client.services().inNamespace(namespace));
-        policies = ours(namespace -> namespace == null
+        policies = watchManaged(namespace -> namespace == null
                 ? client.network().v1().networkPolicies().inAnyNamespace()
                 : client.network().v1().networkPolicies().inNamespace(namespace));
-        statefulSets = ours(namespace -> namespace == null
+        statefulSets = watchManaged(namespace -> namespace == null
                 ? client.apps().statefulSets().inAnyNamespace()
                 : client.apps().statefulSets().inNamespace(namespace));
-        pods = ours(
+        pods = watchManaged(
                 namespace -> namespace == null
                         ? client.pods().inAnyNamespace()
                         : client.pods().inNamespace(namespace),
                 ReducedPod::reduce);
-        claims = ours(namespace -> namespace == null
+        claims = watchManaged(namespace -> namespace == null
                 ? client.persistentVolumeClaims().inAnyNamespace()
                 : client.persistentVolumeClaims().inNamespace(namespace));
-        // Budgets of any owner, because each may cover our pods.
+        // Watch all PDBs, whoever owns them, because any of them may cover our pods.
         budgets = watched(
                 namespace -> namespace == null
                         ? client.policy().v1().podDisruptionBudget().inAnyNamespace()
                         : client.policy().v1().podDisruptionBudget().inNamespace(namespace),
-                ClusterCache::covered,
+                ClusterCache::coveredEnsemble,
                 budget -> {},
                 this::budgetChanged);
         resources = watched(
@@ -142,8 +143,8 @@ public final class ClusterCache implements AutoCloseable {
     }
 
     /**
-     * Registers a listener, which is called with each ensemble of which anything changed, and when the cache is first
-     * filled.
+     * Registers a listener. It is called with an ensemble's id when any of its objects changes, and when the cache is
+     * first filled.
      */
     public void addListener(Consumer<EnsembleId> listener) {
         listeners.add(listener);
@@ -157,8 +158,9 @@ public final class ClusterCache implements AutoCloseable {
     }
 
     /**
-     * Finds out whether the daemon has lost access to a namespace that it once listed. The client retries a refused watch silently, so a
-     * deleted namespace would look like an unreachable API server. One kind stands for all, since one Role grants them all.
+     * Checks whether the daemon has lost access to a namespace that it once listed. The client silently retries a
+     * forbidden watch, so a deleted namespace would look like an unreachable API server. Checking one kind is enough,
+     * because a single Role grants them all.
      */
     private void checkAccess(String namespace) {
         try {
@@ -186,7 +188,9 @@ public final class ClusterCache implements AutoCloseable {
         return namespaces;
     }
 
-    /** Whether everything has been listed once that may be listed: before that, nothing follows from what is absent. */
+    /**
+     * Whether every permitted list has completed once. Until then, an object's absence from the cache means nothing.
+     */
     public boolean synced() {
         return all().stream().allMatch(ResourceInformers::synced);
     }
@@ -197,14 +201,14 @@ public final class ClusterCache implements AutoCloseable {
     }
 
     /**
-     * Returns the API server's answer to the first list that failed; empty if everything was listed, or no list has failed
+     * Returns the API server's message for the first failed list; empty if everything was listed, or no list has failed
      * yet.
      */
     public Optional<String> problem() {
         return all().stream().flatMap(watched -> watched.problem().stream()).findFirst();
     }
 
-    /** Returns the namespaces that the daemon may not read, with the API server's answer. */
+    /** Returns the namespaces that the daemon may not read, with the API server's message. */
     public SortedMap<String, String> refused() {
         SortedMap<String, String> refused = new TreeMap<>(revoked);
         namespaces.forEach(namespace -> all().stream()
@@ -214,7 +218,10 @@ public final class ClusterCache implements AutoCloseable {
         return refused;
     }
 
-    /** Whether the API server can be reached at this moment: all watches of a namespace are established, or it refuses every namespace. */
+    /**
+     * Whether the API server is reachable right now: all watches of some namespace are established, or it denies access
+     * to every namespace.
+     */
     public boolean healthy() {
         if (namespaces.isEmpty()) {
             return synced() && watching("");
@@ -242,7 +249,9 @@ public final class ClusterCache implements AutoCloseable {
                 claims.of(namespace, ensemble));
     }
 
-    /** The budgets that may cover pods of an ensemble, and its own budget, whatever that covers now. */
+    /**
+     * Returns the PDBs that may cover an ensemble's pods, plus the ensemble's own PDB, whatever its selector is now.
+     */
     private List<PodDisruptionBudget> budgets(ObjectNames names) {
         String namespace = names.id().namespace();
         return Stream.of(
@@ -254,7 +263,7 @@ public final class ClusterCache implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns the ensembles' resources as they are in the cluster, valid or not. */
+    /** Returns the informers for all ZooKeeperEnsemble resources, valid or not. */
     public ResourceInformers<GenericKubernetesResource> resources() {
         return resources;
     }
@@ -269,17 +278,18 @@ public final class ClusterCache implements AutoCloseable {
         return List.of(configMaps, services, budgets, policies, statefulSets, pods, claims, resources);
     }
 
-    private <T extends HasMetadata> ResourceInformers<T> ours(Function<String, FilterWatchListDeletable<T, ?, ?>> in) {
-        return ours(in, object -> {});
+    private <T extends HasMetadata> ResourceInformers<T> watchManaged(
+            Function<String, FilterWatchListDeletable<T, ?, ?>> in) {
+        return watchManaged(in, object -> {});
     }
 
-    private <T extends HasMetadata> ResourceInformers<T> ours(
+    private <T extends HasMetadata> ResourceInformers<T> watchManaged(
             Function<String, FilterWatchListDeletable<T, ?, ?>> in, Consumer<T> reduction) {
         return watched(
                 namespace -> in.apply(namespace)
                         .withLabelIn(
                                 ObjectNames.MANAGED_BY_LABEL, ObjectNames.MANAGED_BY, ObjectNames.MANAGED_BY_ADOPTION),
-                ClusterCache::instance,
+                ClusterCache::ensembleName,
                 reduction,
                 this::objectChanged);
     }
@@ -292,23 +302,23 @@ public final class ClusterCache implements AutoCloseable {
         return new ResourceInformers<>(
                 namespaces,
                 namespace -> in.apply(namespace)
-                        .withLimit(PAGE)
+                        .withLimit(PAGE_SIZE)
                         .runnableInformer(0)
                         .itemStore(new ReducedStore<>(serialization, packer, reduction)),
                 ensemble,
                 changed);
     }
 
-    private static Optional<String> instance(HasMetadata object) {
+    private static Optional<String> ensembleName(HasMetadata object) {
         return Optional.ofNullable(object.getMetadata().getLabels())
                 .map(labels -> labels.getOrDefault(ObjectNames.ADOPTED_LABEL, labels.get(ObjectNames.INSTANCE_LABEL)));
     }
 
     /**
-     * The only ensemble whose pods a budget can cover; empty if its selector does not name one. The pods of an adopted ensemble may have the
-     * instance of another owner.
+     * Returns the only ensemble whose pods a PDB can cover; empty if its selector does not name one. The pods of an
+     * adopted ensemble may still have the previous owner's instance label.
      */
-    private static Optional<String> covered(PodDisruptionBudget budget) {
+    private static Optional<String> coveredEnsemble(PodDisruptionBudget budget) {
         return Optional.ofNullable(budget.getSpec().getSelector())
                 .map(LabelSelector::getMatchLabels)
                 .filter(labels -> ObjectNames.MANAGED_BY.equals(labels.get(ObjectNames.MANAGED_BY_LABEL)))
@@ -316,29 +326,30 @@ public final class ClusterCache implements AutoCloseable {
     }
 
     private void objectChanged(HasMetadata object) {
-        instance(object)
+        ensembleName(object)
                 .ifPresent(name ->
                         notifyListeners(new EnsembleId(object.getMetadata().getNamespace(), name)));
     }
 
     /**
-     * Notifies the ensembles whose pods the budget may cover. The owner of one of our budgets is among them even if somebody changed
-     * the selector so that it covers other pods.
+     * Notifies the ensembles whose pods the PDB may cover. If the PDB is ours, its ensemble is always notified, even if
+     * someone changed the selector to cover other pods.
      */
     private void budgetChanged(PodDisruptionBudget budget) {
         String namespace = budget.getMetadata().getNamespace();
         objectChanged(budget);
-        covered(budget).ifPresentOrElse(name -> notifyListeners(new EnsembleId(namespace, name)), () -> resources
-                .in(namespace)
-                .forEach(resource -> notifyListeners(
-                        new EnsembleId(namespace, resource.getMetadata().getName()))));
+        coveredEnsemble(budget)
+                .ifPresentOrElse(name -> notifyListeners(new EnsembleId(namespace, name)), () -> resources
+                        .in(namespace)
+                        .forEach(resource -> notifyListeners(
+                                new EnsembleId(namespace, resource.getMetadata().getName()))));
     }
 
     private void notifyListeners(EnsembleId id) {
         listeners.forEach(listener -> listener.accept(id));
     }
 
-    /** What the store and the platform that share this cache keep in memory for each ensemble. */
+    /** Returns the per-ensemble state of the store and the platform that share this cache. */
     public InMemoryState inMemory() {
         return inMemory;
     }

@@ -8,16 +8,16 @@ import io.fabric8.kubernetes.client.VersionInfo;
 import java.util.Optional;
 import org.jboss.logging.Logger;
 
-/** Whether the version of Kubernetes has all that the daemon relies on. */
+/** Checks that the Kubernetes version has every feature that the daemon relies on. */
 public final class ClusterVersion {
     private static final Logger LOG = Logger.getLogger(ClusterVersion.class);
 
-    /** From this version on, the growth of a volume that failed is reported, and can be reverted. */
+    /** The first version that reports a failed volume expansion and can recover from it. */
     private static final int OLDEST_MINOR = 32;
 
     private ClusterVersion() {}
 
-    /** Logs a warning if the cluster is too old. One that does not tell its version is no reason to stop. */
+    /** Logs a warning if the cluster is too old. An unreadable version does not stop the daemon. */
     public static void check(KubernetesClient client) {
         try {
             Optional.ofNullable(client.getKubernetesVersion())
@@ -32,7 +32,9 @@ public final class ClusterVersion {
         }
     }
 
-    /** Providers add a sign to the minor version, as in 31+. */
+    /**
+     * Returns why the version is unsupported, if it is. Cloud providers add a suffix to the minor version, as in 31+.
+     */
     static Optional<String> problem(VersionInfo version) {
         String minor = String.valueOf(version.getMinor()).replaceAll("\\D.*", "");
         boolean old = "1".equals(version.getMajor()) && !minor.isEmpty() && Integer.parseInt(minor) < OLDEST_MINOR;

@@ -16,11 +16,10 @@ import java.util.stream.Stream;
 /**
  * The objects that exist for one ensemble.
  *
- * @param budgets every budget that may cover the pods: its own, and those of other owners
- * @param policies its own NetworkPolicy
- * @param pods the pods of the ensemble's StatefulSet, reduced to what is observed (see {@link ReducedPod})
- * @param claims the claims of its members' volumes; kept apart from all other objects, because applying the manifests never
- *     deletes one
+ * @param budgets every PDB that may cover the pods, whoever owns it
+ * @param policies the ensemble's own NetworkPolicy
+ * @param pods the StatefulSet's pods, reduced to the observed fields (see {@link ReducedPod})
+ * @param claims the members' PVCs; separate from the other objects, because applying the manifests never deletes a PVC
  */
 public record EnsembleObjects(
         List<ConfigMap> configMaps,
@@ -31,7 +30,7 @@ public record EnsembleObjects(
         List<Pod> pods,
         List<PersistentVolumeClaim> claims) {
 
-    /** Returns all objects except the claims. */
+    /** Returns all objects except the PVCs. */
     public Stream<HasMetadata> all() {
         return Stream.of(
                         configMaps,
@@ -45,15 +44,15 @@ public record EnsembleObjects(
     }
 
     /**
-     * Returns the objects that are kept without being applied: the members' claims, and ConfigMaps, which no change
-     * replaces.
+     * Returns the objects that are kept without being applied: the members' PVCs, and the configuration ConfigMaps,
+     * which a change never overwrites.
      */
     public Stream<HasMetadata> kept(ObjectNames names) {
         Stream<PersistentVolumeClaim> volumes = claims.stream()
                 .filter(claim -> names.claim(claim.getMetadata().getName()).isPresent());
-        Stream<ConfigMap> former =
+        Stream<ConfigMap> configurations =
                 configMaps.stream().filter(map -> map.getMetadata().getName().startsWith(names.configMapPrefix()));
-        return Stream.<HasMetadata>concat(volumes, former)
+        return Stream.<HasMetadata>concat(volumes, configurations)
                 .filter(object -> object.getMetadata().getDeletionTimestamp() == null);
     }
 

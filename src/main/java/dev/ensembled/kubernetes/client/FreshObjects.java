@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Reads from the API server without a resource version: the answer is not older than the request. */
+/** Reads from the API server without a resource version, so that the result is at least as recent as the request. */
 public record FreshObjects(KubernetesClient client) {
     /** Returns everything that exists for an ensemble. */
     public EnsembleObjects read(ObjectNames names) {
@@ -43,8 +43,8 @@ public record FreshObjects(KubernetesClient client) {
     }
 
     /**
-     * Returns the budget of the ensemble, and those of other owners. The budgets of other ensembles cover only their own pods, and a
-     * namespace may have a thousand of them.
+     * Returns the ensemble's own PDB and the PDBs that ensembled does not manage. Other ensembles' PDBs are skipped:
+     * they cover only their own pods, and a namespace may have a thousand of them.
      */
     private List<PodDisruptionBudget> budgets(ObjectNames names) {
         var budgets = client.policy()
@@ -63,8 +63,7 @@ public record FreshObjects(KubernetesClient client) {
     }
 
     /**
-     * Returns the claims by their labels, or by their names for an ensemble that is being adopted: its claims do not have our labels
-     * yet.
+     * Finds the PVCs by label. For an adopted ensemble it finds them by name, because they may not have our labels yet.
      */
     public List<PersistentVolumeClaim> claims(ObjectNames names) {
         var claims = client.persistentVolumeClaims().inNamespace(names.id().namespace());
@@ -76,7 +75,6 @@ public record FreshObjects(KubernetesClient client) {
                         .toList();
     }
 
-    /** Returns only the StatefulSet. */
     public Optional<StatefulSet> statefulSet(ObjectNames names) {
         return Optional.ofNullable(client.apps()
                 .statefulSets()
@@ -85,7 +83,6 @@ public record FreshObjects(KubernetesClient client) {
                 .get());
     }
 
-    /** Returns only the pods. */
     public List<Pod> pods(ObjectNames names) {
         List<Pod> pods = client.pods()
                 .inNamespace(names.id().namespace())

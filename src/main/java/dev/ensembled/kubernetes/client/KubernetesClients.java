@@ -18,76 +18,77 @@ import java.util.function.Consumer;
 
 /** Creates clients whose every call has a time limit. */
 public final class KubernetesClients {
-    /** A call that the lease permits must end before another replica may lead. */
-    private static final Duration REQUEST = LeaseTimes.DEFAULT.call();
+    /** The request timeout. A call that starts under the lease must finish before a different replica can take over. */
+    private static final Duration REQUEST_TIMEOUT = LeaseTimes.DEFAULT.call();
 
     private KubernetesClients() {}
 
     /**
-     * Creates a client for the cluster of the environment (KUBECONFIG, or the service account of this pod) that sends no
-     * change while the fence refuses.
+     * Creates a client for the environment's cluster (KUBECONFIG, or this pod's service account) that sends no write
+     * while the fence is closed.
      *
-     * @param fence is asked immediately before each change
-     * @param count counts what is sent
+     * @param fence checked immediately before each write
+     * @param count counts the requests that are sent
      */
     public static KubernetesClient fenced(Fence fence, RequestCount count) {
-        return client(Config.autoConfigure(null), REQUEST, http -> http.addOrReplaceInterceptor(
+        return client(Config.autoConfigure(null), REQUEST_TIMEOUT, http -> http.addOrReplaceInterceptor(
                         WriteFence.NAME, new WriteFence(fence))
                 .addOrReplaceInterceptor(RequestCount.NAME, count));
     }
 
-    /** Creates a client for the cluster of the environment that has no fence. */
+    /** Creates an unfenced client for the environment's cluster. */
     public static KubernetesClient unfenced() {
         return of(Config.autoConfigure(null));
     }
 
     /**
-     * Creates a client for a cluster. It never retries a request: a refused eviction must be reported as such immediately,
-     * and the caller is better placed to handle any other failure. Watches reconnect without limit.
+     * Creates a client for a cluster. The client never retries a request: a rejected eviction must be reported
+     * immediately, and the caller is better placed to handle any other failure. Watches reconnect without limit.
      */
     public static KubernetesClient of(Config config) {
-        return of(config, REQUEST);
+        return of(config, REQUEST_TIMEOUT);
     }
 
-    /** Creates a client for a cluster whose requests end within a time. */
+    /** Creates a client with the given request timeout. */
     static KubernetesClient of(Config config, Duration request) {
         return client(config, request, http -> {});
     }
 
     /**
-     * Creates a client for the cluster of the environment whose only credential is the token of a person. The address and the
-     * certificate authority are taken over one by one: a client certificate of the environment would outrank the token.
+     * Creates a client for the environment's cluster whose only credential is a user's token. The address and the CA
+     * are copied field by field, because a client certificate from the environment would take precedence over the
+     * token.
      */
     public static KubernetesClient ofPerson(String token) {
-        Config ours = Config.autoConfigure(null);
-        Config theirs = new ConfigBuilder(Config.empty())
-                .withMasterUrl(ours.getMasterUrl())
-                .withCaCertFile(ours.getCaCertFile())
-                .withCaCertData(ours.getCaCertData())
-                .withTrustCerts(ours.isTrustCerts())
-                .withDisableHostnameVerification(ours.isDisableHostnameVerification())
-                .withHttpProxy(ours.getHttpProxy())
-                .withHttpsProxy(ours.getHttpsProxy())
-                .withNoProxy(ours.getNoProxy())
-                .withRequestTimeout((int) REQUEST.toMillis())
-                .withConnectionTimeout((int) connecting(REQUEST).toMillis())
+        Config daemonConfig = Config.autoConfigure(null);
+        Config userConfig = new ConfigBuilder(Config.empty())
+                .withMasterUrl(daemonConfig.getMasterUrl())
+                .withCaCertFile(daemonConfig.getCaCertFile())
+                .withCaCertData(daemonConfig.getCaCertData())
+                .withTrustCerts(daemonConfig.isTrustCerts())
+                .withDisableHostnameVerification(daemonConfig.isDisableHostnameVerification())
+                .withHttpProxy(daemonConfig.getHttpProxy())
+                .withHttpsProxy(daemonConfig.getHttpsProxy())
+                .withNoProxy(daemonConfig.getNoProxy())
+                .withRequestTimeout((int) REQUEST_TIMEOUT.toMillis())
+                .withConnectionTimeout((int) connectTimeout(REQUEST_TIMEOUT).toMillis())
                 .withRequestRetryBackoffLimit(0)
                 .build();
         return new KubernetesClientBuilder()
-                .withConfig(theirs)
-                // Each person has a client of its own, and this implementation has the fewest threads
+                .withConfig(userConfig)
+                // Each user gets a separate client, and this implementation uses the fewest threads.
                 .withHttpClientFactory(new JdkHttpClientFactory())
                 .withHttpClientBuilderConsumer(
-                        http -> http.addOrReplaceInterceptor(PersonToken.NAME, new PersonToken(token))
-                                .addOrReplaceInterceptor(AnswerDeadline.NAME, new AnswerDeadline(REQUEST)))
+                        http -> http.addOrReplaceInterceptor(UserToken.NAME, new UserToken(token))
+                                .addOrReplaceInterceptor(AnswerDeadline.NAME, new AnswerDeadline(REQUEST_TIMEOUT)))
                 .build();
     }
 
     /**
-     * Authenticates each request with the token of a person. It replaces the client's own interceptor, which reads the credentials of
-     * the environment again when a token is refused, and would so give the person the rights of the daemon.
+     * Authenticates each request with a user's token. This replaces the client's own interceptor, which reloads the
+     * environment's credentials when a token is rejected, and would thereby give the user the daemon's permissions.
      */
-    private record PersonToken(String token) implements Interceptor {
+    private record UserToken(String token) implements Interceptor {
         static final String NAME = TokenRefreshInterceptor.NAME;
 
         @Override
@@ -97,13 +98,13 @@ public final class KubernetesClients {
 
         @Override
         public String toString() {
-            return "PersonToken";
+            return "UserToken";
         }
     }
 
     private static KubernetesClient client(Config config, Duration request, Consumer<HttpClient.Builder> http) {
-        // The client measures the time until an answer begins from the moment when it is connected.
-        Duration connect = connecting(request);
+        // The client's request timeout starts only once it is connected.
+        Duration connect = connectTimeout(request);
         Config bounded = new ConfigBuilder(config)
                 .withRequestTimeout((int) request.minus(connect).toMillis())
                 .withConnectionTimeout((int) connect.toMillis())
@@ -113,14 +114,14 @@ public final class KubernetesClients {
         return new KubernetesClientBuilder()
                 .withConfig(bounded)
                 .withKubernetesSerialization(SharedStrings.serialization())
-                // Without this choice, the builder takes the JDK's client, which is on the class path for commands.
+                // By default the builder would pick the JDK's client, which is on the class path for the CLI.
                 .withHttpClientFactory(new VertxHttpClientFactory(WatchPings.VERTX))
                 .withHttpClientBuilderConsumer(http.andThen(
-                        last -> last.addOrReplaceInterceptor(AnswerDeadline.NAME, new AnswerDeadline(request))))
+                        builder -> builder.addOrReplaceInterceptor(AnswerDeadline.NAME, new AnswerDeadline(request))))
                 .build();
     }
 
-    private static Duration connecting(Duration request) {
+    private static Duration connectTimeout(Duration request) {
         return request.dividedBy(4);
     }
 }

@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.client.dsl.EditReplacePatchable;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 
-/** A change of some fields of an object (a JSON merge patch, RFC 7396), which the API server records as made by ensembled. */
+/** Sends a JSON merge patch (RFC 7396) with ensembled as the field manager. */
 public final class MergePatch {
     private static final PatchContext AS_ENSEMBLED = new PatchContext.Builder()
             .withPatchType(PatchType.JSON_MERGE)
@@ -15,10 +15,10 @@ public final class MergePatch {
     private MergePatch() {}
 
     /**
-     * Changes an object.
+     * Patches an object.
      *
-     * @param fields as a tree; an absent field stays as it is, and a null removes one
-     * @return the changed object; null if there is none
+     * @param fields a tree of fields; an absent field is left unchanged, and a null value removes the field
+     * @return the patched object; null if it does not exist
      */
     public static <T> T apply(KubernetesClient client, EditReplacePatchable<T> object, Object fields) {
         return object.patch(AS_ENSEMBLED, client.getKubernetesSerialization().asJson(fields));

@@ -8,20 +8,20 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.List;
 
 /**
- * The versions of objects as preconditions of decisions. Controllers write the status of StatefulSets and budgets all the time, which
- * changes the resource version, and no decision about an object depends on its status. So the version of an object is a digest of its
- * content without the status.
+ * Computes the object versions that decisions use as preconditions. The resource version is unsuitable: controllers
+ * constantly update the status of StatefulSets and PDBs, and no decision about an object depends on its status. The
+ * version is therefore a digest of the object without its status.
  */
 public final class ObjectVersions {
-    private static final List<String> OF_EACH_WRITE = List.of("resourceVersion", "managedFields");
+    private static final List<String> VOLATILE_METADATA = List.of("resourceVersion", "managedFields");
 
     private ObjectVersions() {}
 
     public static ObjectVersion of(HasMetadata object) {
         JsonNode content = CanonicalJson.tree(object);
-        if (content instanceof ObjectNode whole) {
-            whole.remove("status");
-            whole.withObject("/metadata").remove(OF_EACH_WRITE);
+        if (content instanceof ObjectNode root) {
+            root.remove("status");
+            root.withObject("/metadata").remove(VOLATILE_METADATA);
         }
         return new ObjectVersion(object.getMetadata().getUid(), CanonicalJson.digest(content));
     }

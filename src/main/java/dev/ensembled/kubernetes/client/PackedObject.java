@@ -13,8 +13,8 @@ import java.util.zip.DeflaterInputStream;
 import java.util.zip.InflaterInputStream;
 
 /**
- * An object as compressed JSON, which needs a fraction of the memory of its many maps and lists. A cycle reads it several times, so what
- * was unpacked is reused until the garbage collector removes it. Thread-safe.
+ * An object stored as compressed JSON, which takes a fraction of the memory of its many maps and lists. A cycle reads
+ * the object several times, so the unpacked copy is reused until it is garbage collected. Thread-safe.
  */
 final class PackedObject<T> implements Supplier<T> {
     private final KubernetesSerialization serialization;
@@ -40,7 +40,7 @@ final class PackedObject<T> implements Supplier<T> {
             Supplier<T> packed = new PackedObject<>(object, serialization);
             return object.equals(packed.get()) ? Optional.of(packed) : Optional.empty();
         } catch (RuntimeException e) {
-            // To compare quantities, the client parses them, and it may not know the unit.
+            // The client parses quantities to compare them, and fails on a unit that it does not know.
             return Optional.empty();
         }
     }

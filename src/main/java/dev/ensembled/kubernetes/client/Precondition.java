@@ -7,32 +7,32 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a write requires of the object in the API server, which refuses it otherwise (docs/decisions/0025): that it is the
- * object that was read, in the version that was read, or that there still is none.
+ * Preconditions for writes, which the API server enforces (docs/decisions/0025). A write requires either the same
+ * object in the same version as was read, or that the object still does not exist.
  */
 public final class Precondition {
     /**
-     * The resource version of no object, since the first object in etcd has a higher one. With it, server-side apply creates
-     * an object, and conflicts with an existing one.
+     * A resource version that no object has, because etcd starts at a higher one. With this version, server-side apply
+     * creates a missing object and conflicts with an existing one.
      */
     private static final String NOT_YET_CREATED = "1";
 
     private Precondition() {}
 
     /**
-     * Adds the precondition to an object that is going to be applied. The UID is needed too: with a resource version alone,
-     * server-side apply creates an object that was deleted meanwhile.
+     * Adds the precondition to an object that is about to be applied. The UID is needed too: with only a resource
+     * version, server-side apply recreates an object that was deleted in the meantime.
      *
-     * @param read the object as it was read; empty if there was none
-     * @return the object that is going to be applied
+     * @param read the object as it was read; empty if it did not exist
+     * @return the object to apply
      */
-    public static <T extends HasMetadata> T on(Optional<? extends HasMetadata> read, T wanted) {
-        wanted.getMetadata()
+    public static <T extends HasMetadata> T on(Optional<? extends HasMetadata> read, T desired) {
+        desired.getMetadata()
                 .setUid(read.map(object -> object.getMetadata().getUid()).orElse(null));
-        wanted.getMetadata()
+        desired.getMetadata()
                 .setResourceVersion(read.map(object -> object.getMetadata().getResourceVersion())
                         .orElse(NOT_YET_CREATED));
-        return wanted;
+        return desired;
     }
 
     /** Returns the precondition as metadata for a merge patch. */
@@ -42,12 +42,17 @@ public final class Precondition {
                 "resourceVersion", read.getMetadata().getResourceVersion());
     }
 
-    /** Deletes an object in any version, but not another object with its name. Returns at once. */
+    /**
+     * Deletes an object in any version, but not a different object with the same name. Does not wait for the deletion.
+     */
     public static void delete(KubernetesClient client, HasMetadata read) {
         delete(client, read.getPlural(), read);
     }
 
-    /** Like the method without a plural, for a generic resource, whose class does not know the plural of its kind. */
+    /**
+     * Deletes a generic resource in the same way. The caller supplies the plural, which the generic class does not
+     * know.
+     */
     public static void delete(KubernetesClient client, String plural, HasMetadata read) {
         String group = read.getApiVersion().contains("/") ? "/apis/" : "/api/";
         client.raw(

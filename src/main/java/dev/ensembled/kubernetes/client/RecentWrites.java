@@ -9,53 +9,58 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Remembers our last writes, to detect that a cache is behind them: acting requires a view that is at least as new as our
- * own last write. Resource versions are compared as numbers, as Kubernetes allows for objects of one kind. Thread-safe.
+ * Remembers our latest writes, to detect when a cache is behind them: acting requires a view that includes our own last
+ * write. Resource versions are compared as numbers, which Kubernetes allows for objects of the same kind. Thread-safe.
  */
 public final class RecentWrites {
     public static final String FIELD_MANAGER = "ensembled";
 
     private final PerEnsemble<Map<String, Long>> versions;
-    private final PerEnsemble<Map<String, String>> goneUids;
+    private final PerEnsemble<Map<String, String>> deletedUids;
 
     public RecentWrites(InMemoryState state) {
         this.versions = state.perEnsemble();
-        this.goneUids = state.perEnsemble();
+        this.deletedUids = state.perEnsemble();
     }
 
-    /** Returns the key of an object. */
+    /** Returns a key that identifies an object by its name. */
     public static String key(ObjectNames names, String kind, String name) {
         return names.id().namespace() + "/" + kind + "/" + name;
     }
 
-    /** Returns the key of this exact object: an object that was created again has another key. */
+    /** Returns a key that includes the UID, so that a recreated object has a different key. */
     public static String key(ObjectNames names, HasMetadata object) {
         return key(names, object.getKind(), object.getMetadata().getName()) + "/"
                 + object.getMetadata().getUid();
     }
 
     public void wrote(ObjectNames names, HasMetadata written) {
-        of(names).put(key(names, written.getKind(), written.getMetadata().getName()), version(written));
+        writtenVersions(names)
+                .put(key(names, written.getKind(), written.getMetadata().getName()), version(written));
     }
 
-    /** Records that an object was found in a version that the view did not contain yet: that view is not used again. */
+    /**
+     * Records that an object was found in a newer version than the view had, so that the stale view is not used again.
+     */
     public void found(ObjectNames names, HasMetadata newer) {
         wrote(names, newer);
     }
 
-    /** Records that an instance was asked to end: a view in which it remains unchanged is older than that. */
+    /**
+     * Records that a pod was evicted or deleted. A view that shows the pod without a deletion timestamp is then stale.
+     */
     public void asked(ObjectNames names, String pod, String uid) {
-        goneUids.computeIfAbsent(names.id(), id -> new ConcurrentHashMap<>()).put(key(names, "Pod", pod), uid);
+        deletedUids.computeIfAbsent(names.id(), id -> new ConcurrentHashMap<>()).put(key(names, "Pod", pod), uid);
     }
 
     public void removed(ObjectNames names, String kind, String name) {
-        of(names).remove(key(names, kind, name));
+        writtenVersions(names).remove(key(names, kind, name));
     }
 
-    /** Whether a view lacks something that we wrote. */
+    /** Whether a view is missing any of our writes. */
     public boolean missingIn(EnsembleObjects view, ObjectNames names) {
-        Map<String, Long> written = of(names);
-        Map<String, String> gone = goneUids.getOrDefault(names.id(), Map.of());
+        Map<String, Long> written = writtenVersions(names);
+        Map<String, String> gone = deletedUids.getOrDefault(names.id(), Map.of());
         boolean behind = Stream.concat(view.all(), view.claims().stream()).anyMatch(object -> {
             String key = key(names, object.getKind(), object.getMetadata().getName());
             boolean stillThere = object.getMetadata().getUid().equals(gone.get(key))
@@ -66,13 +71,13 @@ public final class RecentWrites {
                 || written.keySet().stream().filter(key -> belongs(key, names)).anyMatch(key -> !present(view, key));
     }
 
-    private Map<String, Long> of(ObjectNames names) {
+    private Map<String, Long> writtenVersions(ObjectNames names) {
         return versions.computeIfAbsent(names.id(), id -> new ConcurrentHashMap<>());
     }
 
-    /** Forgets the writes of objects that are gone according to a fresh view. */
+    /** Forgets the writes to objects that a fresh view shows to be gone. */
     public void settle(EnsembleObjects fresh, ObjectNames names) {
-        of(names).keySet().removeIf(key -> belongs(key, names) && !present(fresh, key));
+        writtenVersions(names).keySet().removeIf(key -> belongs(key, names) && !present(fresh, key));
     }
 
     private static boolean present(EnsembleObjects view, String key) {
@@ -96,7 +101,7 @@ public final class RecentWrites {
         try {
             return Long.parseLong(object.getMetadata().getResourceVersion());
         } catch (NumberFormatException e) {
-            // The resource versions of this API server are not numbers: no view can be recognized as outdated.
+            // This API server's resource versions are not numeric, so a stale view cannot be detected.
             return Long.MAX_VALUE;
         }
     }

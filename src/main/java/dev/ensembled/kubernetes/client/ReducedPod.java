@@ -9,21 +9,21 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodSpecBuilder;
 
 /**
- * Removes from a pod what is never observed: the template describes it, and a fleet has thousands of pods. What is left of the spec is the
- * node, the names and images of the containers, their JVM flags and port for clients with TLS, the readiness gates, and the volumes from
- * ConfigMaps and claims.
+ * Strips the fields that are never observed from a pod, because a fleet has thousands of pods and the template
+ * describes them anyway. The spec keeps the node, the readiness gates, the ConfigMap and PVC volumes, and each
+ * container's name, image, JVM flags and TLS client port.
  */
 final class ReducedPod {
     private ReducedPod() {}
 
     static void reduce(Pod pod) {
-        PodSpec whole = pod.getSpec();
+        PodSpec spec = pod.getSpec();
         pod.setSpec(new PodSpecBuilder()
-                .withNodeName(whole.getNodeName())
-                .withReadinessGates(whole.getReadinessGates())
+                .withNodeName(spec.getNodeName())
+                .withReadinessGates(spec.getReadinessGates())
                 .withContainers(
-                        whole.getContainers().stream().map(ReducedPod::reduced).toList())
-                .withVolumes(whole.getVolumes().stream()
+                        spec.getContainers().stream().map(ReducedPod::reduced).toList())
+                .withVolumes(spec.getVolumes().stream()
                         .filter(volume -> volume.getConfigMap() != null || volume.getPersistentVolumeClaim() != null)
                         .toList())
                 .build());

@@ -19,9 +19,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Keeps as much of each object as is observed. The {@code metadata.managedFields}, which need more memory than the rest, are shared
- * where they are equal; what differs from object to object is left out of them: the fields of the status, and the owner
- * references. Most kinds are kept as a {@link PackedObject}. Thread-safe.
+ * An informer store that keeps only the observed parts of each object. Equal {@code metadata.managedFields}, which take
+ * more memory than the rest of an object, are shared. To make them equal, the parts that differ between objects are
+ * dropped: the status fields and the owner references. Most kinds are stored as a {@link PackedObject}. Thread-safe.
  */
 final class ReducedStore<T extends HasMetadata> implements ItemStore<T> {
     private static final Map<FieldsV1, WeakReference<FieldsV1>> SHARED = new WeakHashMap<>();
@@ -34,8 +34,9 @@ final class ReducedStore<T extends HasMetadata> implements ItemStore<T> {
     /**
      * Creates a store.
      *
-     * @param packer packs in the background, since lists are stored on the thread that receives all answers of the API server
-     * @param reduction removes from an object what else is not observed
+     * @param packer packs objects in the background, because lists are stored on the thread that receives all API
+     *     server responses
+     * @param reduction strips further unobserved fields from an object
      */
     ReducedStore(KubernetesSerialization serialization, Executor packer, Consumer<T> reduction) {
         this.serialization = serialization;
@@ -47,24 +48,24 @@ final class ReducedStore<T extends HasMetadata> implements ItemStore<T> {
     public T put(String key, T object) {
         object.getMetadata().getManagedFields().forEach(ReducedStore::share);
         reduction.accept(object);
-        Supplier<T> before = objects.put(key, () -> object);
+        Supplier<T> previous = objects.put(key, () -> object);
         if (isWorthPacking(object)) {
             packer.execute(() -> pack(key));
         }
-        return present(before);
+        return unwrap(previous);
     }
 
-    /** A newer version that arrives meanwhile is not replaced, and a removed object does not come back. */
+    /** Packs a stored object, without overwriting a newer version or restoring an object that was removed meanwhile. */
     private void pack(String key) {
-        Supplier<T> kept = objects.get(key);
-        if (kept != null && !(kept instanceof PackedObject)) {
-            PackedObject.of(kept.get(), serialization).ifPresent(packed -> objects.replace(key, kept, packed));
+        Supplier<T> stored = objects.get(key);
+        if (stored != null && !(stored instanceof PackedObject)) {
+            PackedObject.of(stored.get(), serialization).ifPresent(packed -> objects.replace(key, stored, packed));
         }
     }
 
     /**
-     * A ConfigMap consists mostly of {@link SharedStrings}, the resources of all ensembles are often read at once, and each cycle reads all
-     * foreign budgets of its namespace.
+     * Three kinds are not worth packing: a ConfigMap consists mostly of {@link SharedStrings}, the custom resources are
+     * often read all at once, and each cycle reads all foreign PDBs in its namespace.
      */
     private static boolean isWorthPacking(HasMetadata object) {
         return !(object instanceof ConfigMap
@@ -74,16 +75,16 @@ final class ReducedStore<T extends HasMetadata> implements ItemStore<T> {
 
     @Override
     public T get(String key) {
-        return present(objects.get(key));
+        return unwrap(objects.get(key));
     }
 
     @Override
     public T remove(String key) {
-        return present(objects.remove(key));
+        return unwrap(objects.remove(key));
     }
 
-    private T present(Supplier<T> kept) {
-        return kept == null ? null : kept.get();
+    private T unwrap(Supplier<T> stored) {
+        return stored == null ? null : stored.get();
     }
 
     @Override

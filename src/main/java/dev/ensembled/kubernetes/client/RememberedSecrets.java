@@ -13,24 +13,24 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Secrets as they were read by their names, since they are never listed or watched. Each is remembered for a minute, or longer in
- * a fleet of many ensembles: the API server gets a few of these requests per second, however many ensembles there are.
- * Thread-safe.
+ * A cache of Secrets, which are read by name and never listed or watched. Each is cached for a minute, or longer in a
+ * large fleet, so that the API server gets only a few of these requests per second regardless of the number of
+ * ensembles. Thread-safe.
  */
 public final class RememberedSecrets implements SecretStore {
-    private static final Duration REMEMBERED = Duration.ofSeconds(60);
-    private static final Duration REMEMBERED_PER_SECRET = Duration.ofMillis(500);
+    private static final Duration MIN_TTL = Duration.ofSeconds(60);
+    private static final Duration TTL_PER_SECRET = Duration.ofMillis(500);
 
     private final KubernetesClient client;
     private final Clock clock;
-    private final Map<String, Read> known = new ConcurrentHashMap<>();
+    private final Map<String, CacheEntry> cache = new ConcurrentHashMap<>();
 
     public RememberedSecrets(KubernetesClient client, Clock clock) {
         this.client = client;
         this.clock = clock;
     }
 
-    private record Read(Optional<Secret> secret, Optional<KubernetesClientException> denial, Instant at) {}
+    private record CacheEntry(Optional<Secret> secret, Optional<KubernetesClientException> denial, Instant at) {}
 
     @Override
     public Optional<Secret> get(String namespace, String name) {
@@ -45,65 +45,66 @@ public final class RememberedSecrets implements SecretStore {
     }
 
     /**
-     * Returns a Secret that must not be taken for a deleted one; empty only if it does not exist.
+     * Returns a Secret for callers that must not mistake a forbidden Secret for a deleted one; empty only if it does
+     * not exist.
      *
-     * @throws KubernetesClientException if it may not be read
+     * @throws KubernetesClientException if the daemon may not read the Secret
      */
     public Optional<Secret> getOrFail(String namespace, String name) {
-        Read read = lookUp(namespace, name);
+        CacheEntry read = lookUp(namespace, name);
         if (read.denial().isPresent()) {
-            // So that a right that is given is used at once
+            // Do not cache the denial, so that a newly granted permission takes effect immediately.
             forget(namespace, name);
             throw read.denial().get();
         }
         return read.secret();
     }
 
-    private Read read(String namespace, String name, Instant now) {
+    private CacheEntry read(String namespace, String name, Instant now) {
         try {
             Secret secret =
                     client.secrets().inNamespace(namespace).withName(name).get();
-            return new Read(Optional.ofNullable(secret), Optional.empty(), now);
+            return new CacheEntry(Optional.ofNullable(secret), Optional.empty(), now);
         } catch (KubernetesClientException e) {
             if (!new ApiFailure(e).refused()) {
                 throw e;
             }
-            return new Read(Optional.empty(), Optional.of(e), now);
+            return new CacheEntry(Optional.empty(), Optional.of(e), now);
         }
     }
 
-    private Read lookUp(String namespace, String name) {
+    private CacheEntry lookUp(String namespace, String name) {
         Instant now = clock.instant();
         String key = key(namespace, name);
-        Read read = known.get(key);
-        if (read == null || now.isAfter(read.at().plus(remembered()))) {
+        CacheEntry read = cache.get(key);
+        if (read == null || now.isAfter(read.at().plus(ttl()))) {
             read = read(namespace, name, now);
-            known.put(key, read);
-            // Nobody reads the Secrets of ensembles that do not exist any more
-            Instant unused = now.minus(remembered().multipliedBy(2));
-            known.values().removeIf(other -> other.at().isBefore(unused));
+            cache.put(key, read);
+            // Evict entries that are no longer read, such as those of deleted ensembles.
+            Instant cutoff = now.minus(ttl().multipliedBy(2));
+            cache.values().removeIf(other -> other.at().isBefore(cutoff));
         }
         return read;
     }
 
     @Override
     public void forget(String namespace, String name) {
-        known.remove(key(namespace, name));
+        cache.remove(key(namespace, name));
     }
 
     @Override
-    public Outcome write(Secret wanted, Optional<Secret> before) {
-        String name = wanted.getMetadata().getName();
+    public Outcome write(Secret desired, Optional<Secret> before) {
+        String name = desired.getMetadata().getName();
         return ApiFailure.expecting("write Secret/" + name, () -> {
             if (before.isEmpty()) {
-                client.resource(wanted).create();
+                client.resource(desired).create();
             } else {
-                client.resource(Precondition.on(before, wanted))
+                client.resource(Precondition.on(before, desired))
                         .fieldManager(RecentWrites.FIELD_MANAGER)
                         .forceConflicts()
                         .serverSideApply();
             }
-            forget(wanted.getMetadata().getNamespace(), name);
+            forget(desired.getMetadata().getNamespace(), name);
             return new Outcome.Applied();
         });
     }
@@ -122,8 +123,8 @@ public final class RememberedSecrets implements SecretStore {
         return namespace + "/" + name;
     }
 
-    private Duration remembered() {
-        Duration inFleet = REMEMBERED_PER_SECRET.multipliedBy(known.size());
-        return inFleet.compareTo(REMEMBERED) < 0 ? REMEMBERED : inFleet;
+    private Duration ttl() {
+        Duration scaled = TTL_PER_SECRET.multipliedBy(cache.size());
+        return scaled.compareTo(MIN_TTL) < 0 ? MIN_TTL : scaled;
     }
 }

@@ -14,7 +14,7 @@ public final class RequestCount implements Interceptor {
 
     private final Map<String, LongAdder> counts = new ConcurrentHashMap<>();
 
-    /** Creates a count in which each method that the client uses begins at 0. */
+    /** Creates a counter that reports 0 from the start for each method that the client uses. */
     public RequestCount() {
         for (String method : new String[] {"GET", "POST", "PUT", "PATCH", "DELETE"}) {
             counts.put(method, new LongAdder());

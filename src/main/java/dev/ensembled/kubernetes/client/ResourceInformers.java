@@ -20,10 +20,10 @@ import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
 /**
- * The objects of one kind in the informer caches: one informer per watched namespace, or one for all namespaces. An index by ensemble
- * finds the objects of one ensemble among those of thousands.
+ * The informers for one kind of object: one per watched namespace, or a single one for all namespaces. An index by
+ * ensemble finds one ensemble's objects among thousands.
  *
- * <p>A namespace that was deleted, or whose Role was, refuses every list. The others do not wait for it.
+ * <p>If a namespace or its Role was deleted, every list there is forbidden. That does not block the other namespaces.
  */
 public final class ResourceInformers<T extends HasMetadata> implements AutoCloseable {
     private static final String ENSEMBLE = "ensemble";
@@ -39,15 +39,17 @@ public final class ResourceInformers<T extends HasMetadata> implements AutoClose
     /**
      * Why the objects of a namespace cannot be listed.
      *
-     * @param refused whether the daemon may not list them, rather than that the API server cannot be reached
+     * @param refused true if the list is forbidden, false if it failed for any other reason, such as an unreachable API
+     *     server
      */
     private record Failure(String reason, boolean refused) {
-        /** Returns the API server's answer, from any depth of the exception's causes. */
+        /** Extracts the API server's message from anywhere in the exception's cause chain. */
         static Failure of(Throwable thrown) {
             for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
-                if (cause instanceof KubernetesClientException known) {
+                if (cause instanceof KubernetesClientException clientException) {
                     return new Failure(
-                            new ApiFailure(known).message(), known.getCode() == HttpURLConnection.HTTP_FORBIDDEN);
+                            new ApiFailure(clientException).message(),
+                            clientException.getCode() == HttpURLConnection.HTTP_FORBIDDEN);
                 }
             }
             return new Failure(thrown.toString(), false);
@@ -58,23 +60,24 @@ public final class ResourceInformers<T extends HasMetadata> implements AutoClose
      * Creates informers, which are not started yet.
      *
      * @param namespaces the namespaces to watch; empty for all
-     * @param in creates the informer of a namespace, or with null of all namespaces
-     * @param ensemble the name of the only ensemble that an object concerns; empty if it may concern each one in its namespace
+     * @param informerFactory creates the informer for a namespace, or for all namespaces if given null
+     * @param ensemble returns the name of the only ensemble that an object concerns; empty if it may concern any
+     *     ensemble in its namespace
      */
     ResourceInformers(
             Set<String> namespaces,
-            Function<String, SharedIndexInformer<T>> in,
+            Function<String, SharedIndexInformer<T>> informerFactory,
             Function<T, Optional<String>> ensemble,
             Consumer<T> changed) {
         this.informers = namespaces.isEmpty()
-                ? Map.of(ALL, in.apply(null))
-                : namespaces.stream().collect(Collectors.toUnmodifiableMap(Function.identity(), in));
+                ? Map.of(ALL, informerFactory.apply(null))
+                : namespaces.stream().collect(Collectors.toUnmodifiableMap(Function.identity(), informerFactory));
         ResourceEventHandler<T> handler = new ChangeHandler<>(changed);
         Function<T, List<String>> index =
                 object -> List.of(key(object.getMetadata().getNamespace(), ensemble.apply(object)));
         informers.forEach((namespace, informer) -> {
             informer.addIndexers(Map.of(ENSEMBLE, index));
-            // Retry without limit, before the first list and later: the API server comes back.
+            // Retry without limit, both before and after the first list, because the API server will come back.
             informer.exceptionHandler((started, cause) -> {
                         if (!informer.stopped().toCompletableFuture().isDone()) {
                             failed(namespace, Failure.of(cause));
@@ -97,7 +100,7 @@ public final class ResourceInformers<T extends HasMetadata> implements AutoClose
         informers.values().forEach(SharedIndexInformer::start);
     }
 
-    /** Whether everything has been listed that may be listed. */
+    /** Whether every permitted list has completed once. */
     public boolean synced() {
         return informers.keySet().stream()
                 .allMatch(namespace -> synced(namespace)
@@ -116,12 +119,12 @@ public final class ResourceInformers<T extends HasMetadata> implements AutoClose
         return Optional.ofNullable(informers.get(namespace)).orElseGet(() -> informers.get(ALL));
     }
 
-    /** Returns why the daemon may not list the objects of a namespace; empty if it has listed them, or does not know that yet. */
+    /** Returns why the daemon may not list a namespace; empty if the list succeeded or has no result yet. */
     public Optional<String> refusal(String namespace) {
         return failure(namespace).filter(Failure::refused).map(Failure::reason);
     }
 
-    /** Returns why not everything has been listed yet; empty if it has, or if nothing has failed so far. */
+    /** Returns why the initial lists are incomplete; empty if they are complete, or if nothing has failed so far. */
     Optional<String> problem() {
         return informers.keySet().stream()
                 .flatMap(namespace -> failure(namespace).stream())
@@ -137,7 +140,10 @@ public final class ResourceInformers<T extends HasMetadata> implements AutoClose
         return namespace + "/" + ensemble.orElse("");
     }
 
-    /** Returns the objects that concern only this ensemble, or, without a name, those that may concern each one in the namespace. */
+    /**
+     * Returns the objects that concern only the given ensemble. Without a name, returns those that may concern any
+     * ensemble in the namespace.
+     */
     List<T> of(String namespace, Optional<String> ensemble) {
         String key = key(namespace, ensemble);
         return informers.values().stream()

@@ -5,8 +5,8 @@ import io.fabric8.kubernetes.api.model.LabelSelectorRequirement;
 import java.util.Map;
 
 /**
- * Evaluates label selectors by the rules of the Kubernetes API: an empty selector selects everything, an absent one
- * nothing.
+ * Evaluates label selectors as the Kubernetes API does: an empty selector matches everything, and a null selector
+ * matches nothing.
  */
 public final class Selectors {
     private Selectors() {}
@@ -17,11 +17,11 @@ public final class Selectors {
         }
         boolean all = selector.getMatchLabels() == null
                 || selector.getMatchLabels().entrySet().stream()
-                        .allMatch(wanted -> wanted.getValue().equals(labels.get(wanted.getKey())));
+                        .allMatch(label -> label.getValue().equals(labels.get(label.getKey())));
         return all && selector.getMatchExpressions().stream().allMatch(requirement -> meets(requirement, labels));
     }
 
-    /** Treats an operator that this version does not know as met: one budget too many is safer than one too few. */
+    /** An unknown operator counts as a match, because one PDB too many is safer than one too few. */
     private static boolean meets(LabelSelectorRequirement requirement, Map<String, String> labels) {
         String value = labels.get(requirement.getKey());
         return switch (requirement.getOperator()) {

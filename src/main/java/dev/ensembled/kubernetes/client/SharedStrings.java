@@ -10,8 +10,8 @@ import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.io.IOException;
 
 /**
- * Reads equal texts of all objects as the same string. The objects of a thousand ensembles differ in few of their texts, and the scripts in
- * their ConfigMaps are all the same.
+ * Interns all deserialized strings. The objects of a thousand ensembles have most of their strings in common, and the
+ * scripts in their ConfigMaps are identical.
  */
 final class SharedStrings extends StringDeserializer {
     private static final long serialVersionUID = 1;

@@ -9,71 +9,72 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Requests to the API server about a pod, for data that is not watched: at most one every ten seconds for a pod that has a
- * problem, and far fewer for all others. Thread-safe.
+ * Caches and throttles per-pod API requests for data that is not watched. A pod with a problem is looked up at most
+ * once every ten seconds, and a healthy pod far less often. Thread-safe.
  */
 public final class ThrottledLookup<T> {
-    private static final Duration ASKED_AGAIN = Duration.ofSeconds(10);
-    private static final Duration FORGOTTEN = Duration.ofMinutes(10);
-    /** However many pods there are, the API server gets a few of these requests per second. */
-    private static final Duration SHARE_OF_A_POD = Duration.ofMillis(250);
+    private static final Duration PROBLEM_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration RETENTION = Duration.ofMinutes(10);
+    /** Stretches the interval with the number of pods, so that the API server gets only a few requests per second. */
+    private static final Duration INTERVAL_PER_POD = Duration.ofMillis(250);
 
     private final Clock clock;
-    private final Optional<Duration> ofAllPods;
-    private final Map<String, Answer<T>> answers = new ConcurrentHashMap<>();
+    private final Optional<Duration> routineInterval;
+    private final Map<String, Result<T>> cache = new ConcurrentHashMap<>();
 
     /** Creates a lookup for pods that have a problem. */
     public ThrottledLookup(Clock clock) {
         this.clock = clock;
-        this.ofAllPods = Optional.empty();
+        this.routineInterval = Optional.empty();
     }
 
     /**
      * Creates a lookup for all pods.
      *
-     * @param interval after which a pod is asked about again; the first time is a random part of it later, so that the requests are spread
+     * @param interval the time between two lookups of a pod; the first lookup is delayed by a random fraction of it, to
+     *     spread the requests
      */
     public ThrottledLookup(Clock clock, Duration interval) {
         this.clock = clock;
-        this.ofAllPods = Optional.of(interval);
+        this.routineInterval = Optional.of(interval);
     }
 
-    private record Answer<T>(Instant asked, Optional<T> answer) {}
+    private record Result<T>(Instant fetchedAt, Optional<T> result) {}
 
-    /** Returns a current answer, or one that is not too old. */
-    public Optional<T> ask(String uid, Supplier<Optional<T>> question) {
-        ofAllPods.ifPresent(spread -> answers.computeIfAbsent(
+    /** Returns the cached result if it is recent enough, and otherwise runs the lookup. */
+    public Optional<T> ask(String uid, Supplier<Optional<T>> lookup) {
+        routineInterval.ifPresent(spread -> cache.computeIfAbsent(
                 uid,
-                first -> new Answer<>(
-                        clock.instant().minusMillis(Math.floorMod(first.hashCode(), spread.toMillis())),
+                key -> new Result<>(
+                        clock.instant().minusMillis(Math.floorMod(key.hashCode(), spread.toMillis())),
                         Optional.empty())));
-        return ask(uid, question, interval());
+        return ask(uid, lookup, interval());
     }
 
-    /** Returns an answer that is at most this old. */
-    public Optional<T> ask(String uid, Supplier<Optional<T>> question, Duration maxAge) {
+    /** Returns a result that is no older than {@code maxAge}. */
+    public Optional<T> ask(String uid, Supplier<Optional<T>> lookup, Duration maxAge) {
         Instant now = clock.instant();
-        Answer<T> known = answers.get(uid);
-        if (known == null || now.isAfter(known.asked().plus(maxAge))) {
-            known = new Answer<>(now, question.get());
+        Result<T> cached = cache.get(uid);
+        if (cached == null || now.isAfter(cached.fetchedAt().plus(maxAge))) {
+            cached = new Result<>(now, lookup.get());
             Duration interval = interval();
-            answers.values()
-                    .removeIf(
-                            answer -> now.isAfter(answer.asked().plus(interval).plus(FORGOTTEN)));
-            answers.put(uid, known);
+            cache.values()
+                    .removeIf(result ->
+                            now.isAfter(result.fetchedAt().plus(interval).plus(RETENTION)));
+            cache.put(uid, cached);
         }
-        return known.answer();
+        return cached.result();
     }
 
-    /** Returns the last answer, however old it is. */
+    /** Returns the last result, however old it is. */
     public Optional<T> last(String uid) {
-        return Optional.ofNullable(answers.get(uid)).flatMap(Answer::answer);
+        return Optional.ofNullable(cache.get(uid)).flatMap(Result::result);
     }
 
     private Duration interval() {
-        Duration share = SHARE_OF_A_POD.multipliedBy(answers.size());
-        return ofAllPods
-                .map(interval -> interval.compareTo(share) < 0 ? share : interval)
-                .orElse(ASKED_AGAIN);
+        Duration scaled = INTERVAL_PER_POD.multipliedBy(cache.size());
+        return routineInterval
+                .map(interval -> interval.compareTo(scaled) < 0 ? scaled : interval)
+                .orElse(PROBLEM_INTERVAL);
     }
 }

@@ -6,11 +6,11 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The time between a write and its arrival in the cache by the watch: milliseconds, unless the API server is busy. To read the objects again
- * takes longer, and makes the API server search all objects of the namespace.
+ * Waits for a write to reach the cache through the watch, which takes milliseconds unless the API server is busy.
+ * Reading the objects again would take longer, and would make the API server scan the whole namespace.
  */
 public final class WatchDelay {
-    private static final Duration LONGEST = Duration.ofMillis(500);
+    private static final Duration TIMEOUT = Duration.ofMillis(500);
     private static final Duration POLL = Duration.ofMillis(5);
 
     private WatchDelay() {}
@@ -18,14 +18,14 @@ public final class WatchDelay {
     /**
      * Reads the cache until it has caught up.
      *
-     * @param caughtUp whether what was read contains the last write
-     * @return what was read then; empty if the cache has not caught up within half a second, or the thread is interrupted
+     * @param caughtUp whether a read contains the last write
+     * @return that read; empty if the cache has not caught up within half a second, or the thread is interrupted
      */
     public static <T> Optional<T> await(Supplier<T> cache, Predicate<T> caughtUp) {
-        long end = System.nanoTime() + LONGEST.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         T read = cache.get();
         while (!caughtUp.test(read)) {
-            if (System.nanoTime() - end > 0) {
+            if (System.nanoTime() - deadline > 0) {
                 return Optional.empty();
             }
             try {

@@ -17,19 +17,23 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jboss.logging.Logger;
 
 /**
- * Closes a watch whose API server does not answer a ping; the informer then continues it over a new connection. A watch only
- * receives, so an API server that vanished without a reset looks the same as a cluster in which nothing changes.
+ * Closes a watch whose API server does not answer a ping, so that the informer resumes it on a new connection. A watch
+ * only receives data, so an API server that vanished without a TCP reset looks the same as a cluster in which nothing
+ * changes.
  *
- * <p>The Kubernetes client sends no pings through Vert.x, and does not hand out its WebSockets. The interface for metrics is the one
- * place where Vert.x does.
+ * <p>The Kubernetes client neither sends pings through Vert.x nor exposes its WebSockets. The metrics interface is the
+ * only place where Vert.x exposes them.
  */
 final class WatchPings implements HttpClientMetrics<Void, Long, Void, Void> {
     private static final Logger LOG = Logger.getLogger(WatchPings.class);
 
-    /** Between two pings, and so the time for an answer. */
+    /** The time between two pings, which is also the timeout for the pong. */
     private static final Duration INTERVAL = Duration.ofSeconds(10);
 
-    /** For all clients of this process. Apart from the pings, it is what the Kubernetes client would create. */
+    /**
+     * Shared by all clients in this process. Apart from the pings, it is configured like the Kubernetes client's
+     * default.
+     */
     static final Vertx VERTX = vertx();
 
     private WatchPings() {}
@@ -52,13 +56,14 @@ final class WatchPings implements HttpClientMetrics<Void, Long, Void, Void> {
                 .build();
     }
 
-    /** Returns the timer of the pings. */
+    /** Starts pinging a new socket, and returns the timer's id. */
     @Override
     public Long connected(WebSocket socket) {
         AtomicBoolean unanswered = new AtomicBoolean();
         socket.pongHandler(pong -> {
             unanswered.set(false);
-            // The client asks for one frame at a time, and for the next one only after a message.
+            // The client requests one frame at a time, and requests the next one only after a message, not after a
+            // pong.
             socket.resume();
         });
         return VERTX.setPeriodic(INTERVAL.toMillis(), timer -> {
@@ -75,7 +80,10 @@ final class WatchPings implements HttpClientMetrics<Void, Long, Void, Void> {
         });
     }
 
-    /** A command in a pod has a subprotocol. Its answer to a ping would wait behind all the data that is in transit. */
+    /**
+     * Exec sessions have a subprotocol. They are not pinged, because the pong would queue behind all the data in
+     * transit.
+     */
     private static boolean isWatch(WebSocket socket) {
         return socket.subProtocol() == null || socket.subProtocol().isEmpty();
     }

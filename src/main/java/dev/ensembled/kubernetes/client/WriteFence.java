@@ -9,8 +9,9 @@ import java.net.URI;
 import java.util.Set;
 
 /**
- * Refuses every request that would change the cluster while this replica may not act. It is asked by the client itself,
- * immediately before the request is sent, so that no caller can forget it. Reviews and dry runs change nothing.
+ * Rejects every request that would change the cluster while this replica may not act. The client itself checks the
+ * fence immediately before it sends a request, so no caller can forget to. Reviews and dry runs pass, because they
+ * change nothing.
  */
 record WriteFence(Fence fence) implements Interceptor {
     static final String NAME = "leadership";
@@ -28,7 +29,7 @@ record WriteFence(Fence fence) implements Interceptor {
     }
 
     static boolean changes(String method, URI uri) {
-        // A command in a pod may change anything, and is begun by a GET.
+        // An exec starts with a GET, but may change anything.
         return uri.getPath().endsWith("/exec")
                 || (!READS.contains(method) && !isDryRun(uri.getRawQuery()) && !isReview(uri.getPath()));
     }

@@ -1,2 +1,2 @@
-/** Access to the API server: clients, caches, failures, and our own last writes. */
+/** Access to the API server: clients, caches, error handling, and tracking of our own writes. */
 package dev.ensembled.kubernetes.client;

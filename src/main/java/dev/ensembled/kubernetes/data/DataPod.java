@@ -23,52 +23,58 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
-/** One pod that copies or replaces data, from its creation until it is gone. */
+/** A single pod that copies or replaces data, from its creation to its deletion. */
 record DataPod(KubernetesClient client, Pod pod) {
     private static final Logger LOG = Logger.getLogger(DataPod.class);
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
-    private static final Duration GONE_WITHIN = Duration.ofMinutes(2);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration DELETION_TIMEOUT = Duration.ofMinutes(2);
     private static final long POLL_MILLIS = 500;
 
-    /** Makes a call whose failure a person should know. */
-    static <T> T calling(String doing, Supplier<T> call) throws IOException {
+    /** Makes an API call, and converts a failure to an IOException with a message for the user. */
+    static <T> T calling(String action, Supplier<T> call) throws IOException {
         try {
             return call.get();
         } catch (KubernetesClientException e) {
-            throw new IOException(doing + ": " + new ApiFailure(e).explained(), e);
+            throw new IOException(action + ": " + new ApiFailure(e).explained(), e);
         }
     }
 
-    /** Waits until the container with the data is ready; others may wait for a server. How long its work takes is up to the pod, but not how long it takes to begin. */
+    /**
+     * Waits until the data container is ready; other containers may be waiting for a server. The timeout applies only
+     * while the pod is not running, so the work itself may take any time.
+     */
     void awaitReady() throws IOException, InterruptedException {
-        long began = System.nanoTime();
-        String held = "";
-        while (System.nanoTime() - began < PATIENCE.toNanos()) {
+        long since = System.nanoTime();
+        String waitReason = "";
+        while (System.nanoTime() - since < START_TIMEOUT.toNanos()) {
             try {
                 Pod now = resource().get();
                 if (isRemoved(now)) {
                     throw evicted();
                 }
-                Optional<String> end = end(now);
-                if (end.isPresent()) {
-                    throw new IOException(end.get());
+                Optional<String> reason = terminationReason(now);
+                if (reason.isPresent()) {
+                    throw new IOException(reason.get());
                 }
                 if (isReady(now)) {
                     return;
                 }
-                held = waiting(now);
+                waitReason = waitingReason(now);
             } catch (KubernetesClientException e) {
-                held = new ApiFailure(e).explained();
+                waitReason = new ApiFailure(e).explained();
             }
-            if (held.isEmpty()) {
-                began = System.nanoTime();
+            if (waitReason.isEmpty()) {
+                since = System.nanoTime();
             }
             Thread.sleep(POLL_MILLIS);
         }
-        throw new IOException(name() + " does not start: " + held);
+        throw new IOException(name() + " does not start: " + waitReason);
     }
 
-    /** A command in a pod that is being removed fails in many ways, none of which names that cause. */
+    /**
+     * Replaces a failure with an eviction error if the pod is being removed. A command in such a pod fails in many
+     * ways, none of which names the cause.
+     */
     IOException explain(IOException failure) {
         try {
             return isRemoved(resource().get()) ? evicted() : failure;
@@ -90,36 +96,36 @@ record DataPod(KubernetesClient client, Pod pod) {
                 .anyMatch(container -> container.getName().equals(DataPods.SERVER) && container.getReady());
     }
 
-    /** Returns why the pod has not begun to work; empty if it works. */
-    private static String waiting(Pod pod) {
-        PodPhase seen = PodPhase.of(pod, Instant.now());
-        return switch (seen.phase()) {
+    /** Returns why the pod is not running yet; an empty string if it is running. */
+    private static String waitingReason(Pod pod) {
+        PodPhase phase = PodPhase.of(pod, Instant.now());
+        return switch (phase.phase()) {
             case RUNNING -> "";
-            default -> seen.reason() + (seen.message().isEmpty() ? "" : ": " + seen.message());
+            default -> phase.reason() + (phase.message().isEmpty() ? "" : ": " + phase.message());
         };
     }
 
-    /** Returns why the pod has ended: the last words of its script, or what Kubernetes says. */
-    static Optional<String> end(Pod pod) {
-        List<ContainerStateTerminated> ended = pod.getStatus().getContainerStatuses().stream()
+    /** Returns why the pod has terminated, as reported by Kubernetes or by its script; empty if it is still running. */
+    static Optional<String> terminationReason(Pod pod) {
+        List<ContainerStateTerminated> terminated = pod.getStatus().getContainerStatuses().stream()
                 .filter(container -> container.getName().equals(DataPods.SERVER))
                 .map(container -> container.getState().getTerminated())
                 .filter(Objects::nonNull)
                 .toList();
-        // A sidecar that was injected keeps the pod running.
-        if (ended.isEmpty() && !"Failed".equals(pod.getStatus().getPhase())) {
+        // Check the container as well as the phase, because an injected sidecar keeps the pod running.
+        if (terminated.isEmpty() && !"Failed".equals(pod.getStatus().getPhase())) {
             return Optional.empty();
         }
-        Stream<String> words = ended.stream().map(DataPod::lastWords);
-        return Stream.concat(Stream.ofNullable(pod.getStatus().getMessage()), words)
+        Stream<String> message = terminated.stream().map(DataPod::terminationMessage);
+        return Stream.concat(Stream.ofNullable(pod.getStatus().getMessage()), message)
                 .filter(text -> !text.isBlank())
                 .findFirst()
                 .or(() -> Optional.of("pod " + pod.getMetadata().getName() + " failed"));
     }
 
-    private static String lastWords(ContainerStateTerminated end) {
-        String words = Objects.requireNonNullElse(end.getMessage(), "").strip();
-        return words.isEmpty() ? end.getReason() + ", exit code " + end.getExitCode() : words;
+    private static String terminationMessage(ContainerStateTerminated state) {
+        String message = Objects.requireNonNullElse(state.getMessage(), "").strip();
+        return message.isEmpty() ? state.getReason() + ", exit code " + state.getExitCode() : message;
     }
 
     /** Starts a process in the pod. */
@@ -131,7 +137,7 @@ record DataPod(KubernetesClient client, Pod pod) {
         }
     }
 
-    /** Returns what a short command writes. */
+    /** Runs a short command and returns its output. */
     String output(String... command) throws IOException, InterruptedException {
         try (PodProcess process = run(command)) {
             byte[] block = new byte[1024];
@@ -147,14 +153,14 @@ record DataPod(KubernetesClient client, Pod pod) {
         }
     }
 
-    /** Deletes the pod, and waits until it has ended: no other one may use its volumes before. */
+    /** Deletes the pod and waits until it is gone, because no other pod may use its volumes before then. */
     void delete() throws IOException {
         // An interrupted thread cannot call the API server.
         boolean interrupted = Thread.interrupted();
         try {
             calling("delete " + name(), () -> resource().delete());
             calling(name() + " has not ended", () -> resource()
-                    .waitUntilCondition(Objects::isNull, GONE_WITHIN.toSeconds(), TimeUnit.SECONDS));
+                    .waitUntilCondition(Objects::isNull, DELETION_TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();
@@ -162,7 +168,10 @@ record DataPod(KubernetesClient client, Pod pod) {
         }
     }
 
-    /** Deletes the pod if that is possible now; otherwise the next call for the ensemble does it, or Kubernetes ends it. */
+    /**
+     * Deletes the pod on a best-effort basis. Otherwise the ensemble's next operation deletes it, or Kubernetes
+     * terminates it at its deadline.
+     */
     void release() {
         try {
             delete();

@@ -37,61 +37,61 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * The pods that copy or replace the data of an ensemble. They are made from the pod template of its servers, so that the image, the
- * credentials, the rights and the memory are those with which a server can read the data. Their names are not those of servers, so the
- * StatefulSet adopts none of them.
+ * Builds the pods that copy or replace an ensemble's data. They derive from the servers' pod template, so they have the
+ * image, credentials, permissions and memory with which a server can read the data. Their names differ from the
+ * servers' names, so the StatefulSet does not adopt them.
  *
  * @param owner the UID of the ensemble's resource
  */
 record DataPods(Desired desired, ObjectNames names, StatefulSet set, String owner) {
     static final String SERVER = "zookeeper";
-    /** The result of {@code copy.sh}, and beside it the snapshot. */
+    /** The directory with the result file of {@code copy.sh} and the snapshot. */
     static final String BACKUP = "/data/" + CopyScript.DIRECTORY + "/";
 
     static final String RESULT = BACKUP + CopyScript.RESULT;
 
-    /** The label of a pod that reads the volumes of a member. */
+    /** The label of a pod that reads a member's volumes. */
     static final String READING = "ensembled.dev/reading";
 
-    /** The directory below which such a pod mounts them, and the prefix of their names. */
+    /** The directory under which a reading pod mounts the member's volumes. */
     private static final String SOURCE = "/ensembled-source";
 
     private static final String SOURCE_VOLUME = "source-";
 
-    /** The variable with the script that fills the volumes of a server. */
+    /** The environment variable that holds the script to fill a server's volumes. */
     private static final String FILL = "ENSEMBLED_FILL";
 
     /**
-     * Takes the place of the UID in the start permits of these pods, which are written before there is one. A copy of such a pod does no
-     * harm: one kind has no volume of a server, and the other does nothing by itself.
+     * Stands in for the UID in these pods' start permits, which are written before the UID is known. A clone of such a
+     * pod is harmless: a copying pod has no server's volume, and a filling pod does nothing by itself.
      */
-    private static final String NO_SERVER = "data";
+    private static final String PLACEHOLDER_UID = "data";
 
-    private static final String NODE_DISK = "ephemeral-storage";
+    private static final String EPHEMERAL_STORAGE = "ephemeral-storage";
     private static final String LOOPBACK = "127.0.0.1";
-    /** After which Kubernetes ends a pod that no daemon ends. */
-    private static final Duration LONGEST = Duration.ofHours(6);
+    /** The time after which Kubernetes terminates a pod that no daemon has deleted. */
+    private static final Duration ACTIVE_DEADLINE = Duration.ofHours(6);
 
     static DataPods of(Desired desired, StatefulSet set, String owner) {
         return new DataPods(desired, ObjectNames.of(desired), set, owner);
     }
 
     /**
-     * Returns the pod in which the data is copied. It is ready when the copy is complete. Its labels are selected by no object of the ensemble, and it
-     * may share a node with a server.
+     * Returns the pod that copies the data from the running ensemble. It becomes ready when the copy is complete. None
+     * of the ensemble's objects selects its labels, and it may share a node with a server.
      *
-     * @param servers the pods of the ensemble. The backup is written by the image that they run: the template may have one to which no server was
-     *     upgraded yet, or which does not work
+     * @param servers the ensemble's pods. The backup uses the image that they run, because the template's image may be
+     *     broken or not rolled out yet
      */
     Pod copying(Membership committed, List<Pod> servers) {
         Pod pod = pod(
                 names.id().name() + "-backup-",
                 "backup-" + (CopyScript.LEARNER - desired.firstId()),
-                // The script asks the usual port. Only its own pod reaches it, so it is not closed where clients need
-                // TLS.
+                // The script queries the plaintext port. Only this pod can reach the port, so it stays open even if
+                // clients must use TLS.
                 permit(StartPermit.JOIN, CopyScript.LEARNER, committed.withTlsOnly(Set.of())),
                 DataPods::emptyDir,
-                server -> copying(server, running(servers).orElse(server.getImage())));
+                server -> copying(server, runningImage(servers).orElse(server.getImage())));
         Set<String> labels = pod.getMetadata().getLabels().keySet();
         labels.removeAll(names.podSelector().keySet());
         labels.removeAll(names.labels("server").keySet());
@@ -101,8 +101,8 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set, String owne
     }
 
     /**
-     * Returns the pod in which the data is copied from the volumes of a member, which it mounts read-only. It has the labels of a server, so that the
-     * volumes of the others are not made on its node.
+     * Returns the pod that copies the data from a member's volumes, which it mounts read-only. It has a server's
+     * labels, so that the other members' volumes are not provisioned on its node.
      */
     Pod reading(int member) {
         String server = names.pod(member);
@@ -111,7 +111,8 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set, String owne
                 .toList();
         Pod pod = pod(server + "-read-", server, "", DataPods::emptyDir, plain -> reading(plain, claims));
         pod.getMetadata().getLabels().put(READING, "true");
-        claims.forEach(claim -> pod.getSpec().getVolumes().add(claimed(SOURCE_VOLUME + claim, claim + "-" + server)));
+        claims.forEach(
+                claim -> pod.getSpec().getVolumes().add(claimVolume(SOURCE_VOLUME + claim, claim + "-" + server)));
         return pod;
     }
 
@@ -144,14 +145,14 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set, String owne
                 .build();
     }
 
-    private static Volume claimed(String name, String claim) {
+    private static Volume claimVolume(String name, String claim) {
         return new VolumeBuilder()
                 .withName(name)
                 .withNewPersistentVolumeClaim(claim, false)
                 .build();
     }
 
-    private static Optional<String> running(List<Pod> servers) {
+    private static Optional<String> runningImage(List<Pod> servers) {
         return servers.stream()
                 .filter(PodPhase::isReady)
                 .flatMap(pod -> pod.getSpec().getContainers().stream())
@@ -162,7 +163,7 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set, String owne
 
     private static Container copying(Container server, String image) {
         List<String> command = new ArrayList<>(
-                List.of("/bin/bash", "-c", literal(CopyScript.text() + "\nexec sleep infinity\n"), "copy.sh"));
+                List.of("/bin/bash", "-c", escape(CopyScript.text() + "\nexec sleep infinity\n"), "copy.sh"));
         command.addAll(server.getCommand());
         command.addAll(List.of("--", "zkServer.sh", "start-foreground"));
         return new ContainerBuilder(server)
@@ -179,20 +180,21 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set, String owne
     }
 
     /**
-     * The data of a server is on its claims, which do not count towards this limit; here it is on the disk of the node. The request stays,
-     * since some platforms derive a limit from it, and a small one without it.
+     * Removes the ephemeral storage limit. A server keeps its data on PVCs, which do not count toward the limit, but
+     * this pod keeps it on the node's disk. The request stays, because some platforms derive a limit from it, and set a
+     * small one without it.
      */
     private static ResourceRequirements withoutDiskLimit(ResourceRequirements resources) {
         ResourceRequirements changed = new ResourceRequirementsBuilder(resources).build();
-        // Kubernetes takes a limit as the request if there is none.
-        Optional.ofNullable(changed.getLimits().remove(NODE_DISK))
-                .ifPresent(limit -> changed.getRequests().putIfAbsent(NODE_DISK, limit));
+        // Kubernetes uses the limit as the request if no request is set.
+        Optional.ofNullable(changed.getLimits().remove(EPHEMERAL_STORAGE))
+                .ifPresent(limit -> changed.getRequests().putIfAbsent(EPHEMERAL_STORAGE, limit));
         return changed;
     }
 
     /**
-     * Returns the pod that has the volumes of a member. It has the labels of a server, so that the volumes are made where the servers can
-     * be spread.
+     * Returns the pod that fills a member's volumes. It has a server's labels, so that the volumes are provisioned
+     * where the servers can be spread.
      */
     Pod filling(int member, Membership voters) {
         String pod = names.pod(member);
@@ -200,22 +202,25 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set, String owne
                 pod + "-fill-",
                 pod,
                 permit(StartPermit.BOOTSTRAP, member, voters),
-                claim -> claimed(claim, claim + "-" + pod),
+                claim -> claimVolume(claim, claim + "-" + pod),
                 server -> new ContainerBuilder(server)
                         .withCommand("/bin/bash", "-c", "exec sleep infinity")
                         .addNewEnv()
                         .withName(FILL)
-                        .withValue(literal(fillScript()))
+                        .withValue(escape(fillScript()))
                         .endEnv()
                         .build());
     }
 
-    /** With the functions of the present {@code start.sh}; the servers may have an older one. */
+    /**
+     * Returns the fill script with the current functions of {@code start.sh}, because the servers may have an older
+     * version.
+     */
     static String fillScript() {
         return CopyScript.text(Manifests.class, "start-disk.sh") + CopyScript.text(DataPods.class, "fill.sh");
     }
 
-    /** Returns the command that fills the volumes in such a pod with what it reads. */
+    /** Returns the command that fills the volumes in a filling pod from standard input. */
     static String[] fill(int member, long epoch, Snapshot snapshot) {
         return new String[] {
             "/bin/bash",
@@ -230,16 +235,16 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set, String owne
         };
     }
 
-    /** Returns the claims of a member, as the controller of the StatefulSet creates them. */
+    /** Returns a member's PVCs as the StatefulSet controller would create them. */
     List<PersistentVolumeClaim> claims(int member) {
         return new StatefulSetPods(set).claims(names.pod(member));
     }
 
-    private String permit(StartPermit how, int member, Membership membership) {
-        return StartPermitText.text(how, NO_SERVER, member, membership, this::endpoint, Optional.empty());
+    private String permit(StartPermit kind, int member, Membership membership) {
+        return StartPermitText.text(kind, PLACEHOLDER_UID, member, membership, this::endpoint, Optional.empty());
     }
 
-    /** The server that receives the data connects to the others, and is reached by its own pod only. */
+    /** The learner that receives the data only makes outgoing connections, so it listens on the loopback address. */
     private Endpoint endpoint(int member) {
         Endpoint usual = names.endpoint(member);
         return member == CopyScript.LEARNER
@@ -248,9 +253,10 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set, String owne
     }
 
     /**
-     * Without sidecars, which no data depends on; but with the init containers, which may prepare what a server needs.
+     * Builds a pod from the servers' template. Sidecars are dropped, because the data does not depend on them. Init
+     * containers are kept, because they may prepare something that a server needs.
      *
-     * @param volume returns the volume that takes the place of a claim template
+     * @param volume returns the volume that replaces a claim template
      */
     private Pod pod(
             String name,
@@ -269,10 +275,11 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set, String owne
                 .withReadinessProbe(null)
                 .withLivenessProbe(null)
                 .withLifecycle(null)
-                // The servers' policy would report the end of the log, with its stack traces, as the reason of a kill.
+                // With the servers' policy, the tail of the log, stack traces included, would be reported as the reason
+                // for a kill.
                 .withTerminationMessagePolicy("File")
                 .removeMatchingFromEnv(variable -> variable.getName().equals(StartPermitText.POD_UID))
-                .addToEnv(new EnvVar(StartPermitText.POD_UID, NO_SERVER, null))
+                .addToEnv(new EnvVar(StartPermitText.POD_UID, PLACEHOLDER_UID, null))
                 .build();
         return new PodBuilder()
                 .withMetadata(template.getMetadata())
@@ -287,7 +294,7 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set, String owne
                         .withContainers(task.apply(plain))
                         .withHostname(hostname)
                         .withRestartPolicy("Never")
-                        .withActiveDeadlineSeconds(LONGEST.toSeconds())
+                        .withActiveDeadlineSeconds(ACTIVE_DEADLINE.toSeconds())
                         .withTerminationGracePeriodSeconds(1L)
                         .addAllToVolumes(set.getSpec().getVolumeClaimTemplates().stream()
                                 .map(claim -> volume.apply(claim.getMetadata().getName()))
@@ -297,8 +304,9 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set, String owne
     }
 
     /**
-     * {@code kubectl drain} refuses a node with a pod that has no controller. The StatefulSet would disown these pods. Unlike the servers, they
-     * need not survive the resource (docs/decisions/0003-no-owner-references.md).
+     * Makes the ensemble's resource the pod's controller, because {@code kubectl drain} fails on a pod without one, and
+     * the StatefulSet would disown these pods. Unlike the servers, they need not outlive the resource
+     * (docs/decisions/0003-no-owner-references.md).
      */
     private OwnerReference controller() {
         return new OwnerReferenceBuilder()
@@ -310,8 +318,8 @@ record DataPods(Desired desired, ObjectNames names, StatefulSet set, String owne
                 .build();
     }
 
-    /** Kubernetes replaces {@code $(NAME)} in commands and variables. */
-    private static String literal(String script) {
+    /** Escapes a script, because Kubernetes expands {@code $(NAME)} in commands and environment variables. */
+    private static String escape(String script) {
         return script.replace("$", "$$");
     }
 }

@@ -30,14 +30,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Copies the data of an ensemble in a pod beside its servers, and replaces it by pods that have their volumes. The bytes pass through the API
- * server, so that no pod needs the credentials of the place of the backups.
+ * Copies an ensemble's data in a pod that runs beside the servers, and replaces the data through pods that mount the
+ * servers' volumes. The bytes pass through the API server, so that no pod needs the credentials for the backup
+ * destination.
  */
 public final class KubernetesData implements EnsembleData {
-    /** The label of a pod with the process that works with it. */
+    /** The pod label that identifies the daemon process that uses the pod. */
     private static final String PROCESS = "ensembled.dev/process";
 
-    /** What the script writes when it can receive a snapshot. */
+    /** The line that the script prints when it is ready to receive a snapshot. */
     private static final String READY = "ready\n";
 
     private static final int GONE_WITHIN_MINUTES = 2;
@@ -52,35 +53,35 @@ public final class KubernetesData implements EnsembleData {
     @Override
     public Copy copy(Desired desired, Membership committed) throws IOException, InterruptedException {
         DataPods pods = pods(desired);
-        // A restore removes the pod of a backup. The next attempt must not remove the pods of that restore in turn.
+        // A restore deletes the backup's pod. The backup's next attempt must not in turn delete the restore's pods.
         if (pods.set().getSpec().getReplicas() == 0) {
             throw new IOException("the servers have been stopped");
         }
-        // One may be left if the API server did not answer, or its node does not. It is not waited for: it has volumes
-        // of its own.
-        for (Pod left : pods(desired.id())) {
-            DataPod.calling("delete pod " + left.getMetadata().getName(), () -> client.resource(left)
+        // A pod may be left over if the API server or its node did not respond. It has its own volumes, so there is no
+        // need to wait for it.
+        for (Pod leftover : pods(desired.id())) {
+            DataPod.calling("delete pod " + leftover.getMetadata().getName(), () -> client.resource(leftover)
                     .delete());
         }
         List<Pod> servers =
                 DataPod.calling("list the pods of " + desired.id(), () -> new FreshObjects(client).pods(pods.names()));
-        return copied(create(pods.copying(committed, servers)));
+        return awaitCopy(create(pods.copying(committed, servers)));
     }
 
     @Override
     public Copy copyOfVolumes(Desired desired, int member) throws IOException, InterruptedException {
         DataPods pods = pods(desired);
         requireNoServers(pods.set());
-        // An earlier attempt may still write to these volumes.
+        // An earlier attempt may still be writing to these volumes.
         delete(desired.id(), pod -> true);
-        // Without its PVCs the pod would stay pending. With empty ones, it says that they have no data.
+        // Without its PVCs the pod would stay pending. With empty PVCs, it reports that they have no data.
         for (PersistentVolumeClaim claim : pods.claims(member)) {
-            ensure(claim);
+            ensureClaim(claim);
         }
-        return copied(create(pods.reading(member)));
+        return awaitCopy(create(pods.reading(member)));
     }
 
-    private static Copy copied(DataPod pod) throws IOException, InterruptedException {
+    private static Copy awaitCopy(DataPod pod) throws IOException, InterruptedException {
         try {
             pod.awaitReady();
             Result result = Result.of(pod.output("cat", DataPods.RESULT));
@@ -107,34 +108,37 @@ public final class KubernetesData implements EnsembleData {
         void run(int member, DataPod pod) throws IOException, InterruptedException;
     }
 
-    /** All pods run before the first one ends, so that the scheduler spreads the volumes as it spreads the servers. */
+    /**
+     * Runs work on each server's volumes. All pods start before any is deleted, so that the scheduler spreads the
+     * volumes as it spreads the servers.
+     */
     private void withVolumes(Desired desired, Set<Integer> servers, Membership membership, VolumeWork work)
             throws IOException, InterruptedException {
         DataPods pods = pods(desired);
         requireNoServers(pods.set());
-        // An earlier attempt may still write to these volumes.
+        // An earlier attempt may still be writing to these volumes.
         delete(desired.id(), pod -> !isSourceOfThisProcess(pod));
         SortedMap<Integer, DataPod> filling = new TreeMap<>();
         try {
             for (int server : servers) {
                 for (PersistentVolumeClaim claim : pods.claims(server)) {
-                    ensure(claim);
+                    ensureClaim(claim);
                 }
                 filling.put(server, create(pods.filling(server, membership)));
             }
             for (DataPod pod : filling.values()) {
                 pod.awaitReady();
             }
-            for (Map.Entry<Integer, DataPod> each : filling.entrySet()) {
+            for (Map.Entry<Integer, DataPod> entry : filling.entrySet()) {
                 requireNoServers(set(pods.names()));
-                work.run(each.getKey(), each.getValue());
+                work.run(entry.getKey(), entry.getValue());
             }
         } finally {
             delete(desired.id(), pod -> !isSourceOfThisProcess(pod));
         }
     }
 
-    /** Such a pod has the snapshot with which the volumes are filled. */
+    /** Whether the pod holds the snapshot from which this process fills the volumes. */
     private boolean isSourceOfThisProcess(Pod pod) {
         Map<String, String> labels = pod.getMetadata().getLabels();
         return labels.containsKey(DataPods.READING) && process.equals(labels.get(PROCESS));
@@ -154,7 +158,7 @@ public final class KubernetesData implements EnsembleData {
                         .create()));
     }
 
-    private void ensure(PersistentVolumeClaim claim) throws IOException {
+    private void ensureClaim(PersistentVolumeClaim claim) throws IOException {
         DataPod.calling("create PVC " + claim.getMetadata().getName(), () -> {
             Resource<PersistentVolumeClaim> existing = client.resource(claim);
             PersistentVolumeClaim found = existing.get();
@@ -178,7 +182,9 @@ public final class KubernetesData implements EnsembleData {
         }
     }
 
-    /** Reads the StatefulSet, and checks the right without which all work would be in vain. */
+    /**
+     * Reads the StatefulSet, after checking the pods/exec permission, without which all further work would be wasted.
+     */
     private DataPods pods(Desired desired) throws IOException {
         ObjectNames names = ObjectNames.of(desired);
         String namespace = names.id().namespace();
@@ -231,8 +237,8 @@ public final class KubernetesData implements EnsembleData {
         delete(ensemble, pod -> !process.equals(pod.getMetadata().getLabels().get(PROCESS)));
     }
 
-    private void delete(EnsembleId ensemble, Predicate<Pod> which) throws IOException {
-        for (Pod pod : pods(ensemble).stream().filter(which).toList()) {
+    private void delete(EnsembleId ensemble, Predicate<Pod> filter) throws IOException {
+        for (Pod pod : pods(ensemble).stream().filter(filter).toList()) {
             new DataPod(client, pod).delete();
         }
     }

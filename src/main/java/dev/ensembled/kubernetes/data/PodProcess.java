@@ -15,12 +15,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A process that was started in a pod, with its streams. Each call has a time limit, since a connection to a node that has vanished neither
- * fails nor ends.
+ * A process that runs in a pod, with its streams. Every call has a timeout, because a connection to a vanished node
+ * neither fails nor closes.
  */
 final class PodProcess implements AutoCloseable {
     private static final int IDLE_MINUTES = 5;
-    private static final int BLOCK = 1 << 16;
+    private static final int BLOCK_SIZE = 1 << 16;
 
     private final ExecWatch process;
     private final ByteArrayOutputStream errors;
@@ -48,37 +48,37 @@ final class PodProcess implements AutoCloseable {
     }
 
     /**
-     * Writes to the standard input of the process, which does not learn of the end. It has to read everything: if it ends early, neither its
-     * end nor its errors arrive.
+     * Writes to the process's standard input, which cannot signal EOF. The process must read everything: if it exits
+     * early, neither its exit code nor its errors arrive.
      */
     void write(InputStream content, long bytes) throws IOException {
-        byte[] block = new byte[BLOCK];
-        for (long left = bytes; left > 0; ) {
-            int length = content.read(block, 0, (int) Math.min(block.length, left));
+        byte[] block = new byte[BLOCK_SIZE];
+        for (long remaining = bytes; remaining > 0; ) {
+            int length = content.read(block, 0, (int) Math.min(block.length, remaining));
             if (length < 0) {
-                throw new EOFException("the backup ended " + left + " bytes early");
+                throw new EOFException("the backup ended " + remaining + " bytes early");
             }
-            left -= limited(() -> {
+            remaining -= withTimeout(() -> {
                 process.getInput().write(block, 0, length);
                 return length;
             });
         }
-        limited(() -> {
+        withTimeout(() -> {
             process.getInput().flush();
             return bytes;
         });
     }
 
-    /** Reads from the standard output. */
+    /** Reads from the process's standard output. */
     int read(byte[] block, int offset, int length) throws IOException {
-        return limited(() -> process.getOutput().read(block, offset, length));
+        return withTimeout(() -> process.getOutput().read(block, offset, length));
     }
 
-    private <T> T limited(Call<T> call) throws IOException {
+    private <T> T withTimeout(Call<T> call) throws IOException {
         CompletableFuture<T> result = new CompletableFuture<T>().orTimeout(IDLE_MINUTES, TimeUnit.MINUTES);
-        // The streams fail when the process has failed, and do not say why.
-        var unused = result.whenComplete((done, late) -> {
-            if (late != null) {
+        // Failing the exit code makes the streams fail too, though they do not report the cause.
+        var unused = result.whenComplete((done, timeout) -> {
+            if (timeout != null) {
                 process.exitCode()
                         .completeExceptionally(new IOException("no progress for " + IDLE_MINUTES + " minutes"));
             }
@@ -94,7 +94,7 @@ final class PodProcess implements AutoCloseable {
         }
     }
 
-    /** Waits for the end of the process, and fails with what it wrote to the standard error if it has failed. */
+    /** Waits for the process to exit. If it failed, throws an exception with its standard error. */
     void await() throws IOException, InterruptedException {
         try {
             Integer code = process.exitCode().get(IDLE_MINUTES, TimeUnit.MINUTES);
@@ -106,9 +106,9 @@ final class PodProcess implements AutoCloseable {
         }
     }
 
-    private String describe(String end) {
-        String words = errors.toString(StandardCharsets.UTF_8).strip();
-        return words.isEmpty() ? "the command in the pod has failed: " + end : words;
+    private String describe(String fallback) {
+        String stderr = errors.toString(StandardCharsets.UTF_8).strip();
+        return stderr.isEmpty() ? "the command in the pod has failed: " + fallback : stderr;
     }
 
     @Override

@@ -1,2 +1,2 @@
-/** Copies and replaces the data of ensembles by pods that are no servers of them. */
+/** Copies and replaces an ensemble's data, using helper pods that are not members of the ensemble. */
 package dev.ensembled.kubernetes.data;

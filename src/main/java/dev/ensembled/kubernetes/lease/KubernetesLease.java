@@ -24,11 +24,11 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A Lease object in the namespace of the daemon. The daemon creates it if it is missing, because Argo CD does not apply
- * Leases. Hints are annotations.
+ * A Lease object in the daemon's namespace. The daemon creates the Lease if it is missing, because Argo CD does not
+ * apply Leases. Hints are stored as annotations.
  */
 public final class KubernetesLease implements LeaseStore {
-    private static final String HINTS = "hint.ensembled.dev/";
+    private static final String HINT_PREFIX = "hint.ensembled.dev/";
     private static final Duration UNKNOWN = Duration.ZERO;
 
     private final KubernetesClient client;
@@ -36,9 +36,9 @@ public final class KubernetesLease implements LeaseStore {
     private final String name;
 
     /**
-     * Creates the store of one lease.
+     * Creates a store for one lease.
      *
-     * @param client is closed with this store; it must not be fenced, since replicas that do not lead write to the lease too
+     * @param client closed with this store; must not be fenced, because standby replicas also write to the lease
      */
     public KubernetesLease(KubernetesClient client, String namespace, String name) {
         this.client = client;
@@ -56,8 +56,8 @@ public final class KubernetesLease implements LeaseStore {
     }
 
     /**
-     * RBAC can limit {@code create} to one name only for a server-side apply. This one sets no field, so it changes nothing if another
-     * replica was faster.
+     * Creates the Lease by server-side apply, because only then can RBAC limit {@code create} to one name. The apply
+     * sets no field, so it changes nothing if a different replica was faster.
      */
     private Lease create() {
         return client.leases()
@@ -73,7 +73,7 @@ public final class KubernetesLease implements LeaseStore {
 
     @Override
     public Optional<LeaseRecord> replace(LeaseRecord record) throws IOException {
-        // The API server refuses to patch another version than this one, so the lease need not be read again.
+        // The API server rejects the patch if the version differs, so the lease need not be read again.
         Lease change = new LeaseBuilder()
                 .withNewMetadata()
                 .withResourceVersion(record.version())
@@ -101,7 +101,7 @@ public final class KubernetesLease implements LeaseStore {
     public void hint(String key, String value) throws IOException {
         Lease change = new LeaseBuilder()
                 .withNewMetadata()
-                .addToAnnotations(HINTS + key.replace('/', '.'), value)
+                .addToAnnotations(HINT_PREFIX + key.replace('/', '.'), value)
                 .endMetadata()
                 .build();
         try {
@@ -153,14 +153,16 @@ public final class KubernetesLease implements LeaseStore {
         Map<String, String> hints = new HashMap<>();
         Objects.requireNonNullElse(metadata.getAnnotations(), Map.<String, String>of())
                 .forEach((key, value) -> {
-                    if (key.startsWith(HINTS)) {
-                        hints.put(key.substring(HINTS.length()).replaceFirst("\\.", "/"), value);
+                    if (key.startsWith(HINT_PREFIX)) {
+                        hints.put(key.substring(HINT_PREFIX.length()).replaceFirst("\\.", "/"), value);
                     }
                 });
         return hints;
     }
 
-    /** Returns the time as the API server keeps it, in microseconds, so that it is equal when it is read again. */
+    /**
+     * Truncates a time to microseconds, as the API server stores it, so that it compares equal when it is read back.
+     */
     private static ZonedDateTime time(Instant at) {
         return at.truncatedTo(java.time.temporal.ChronoUnit.MICROS).atZone(ZoneOffset.UTC);
     }

@@ -1,2 +1,2 @@
-/** The lease by which replicas choose a leader, as a Lease object. */
+/** Stores the leader election lease in a Kubernetes Lease object. */
 package dev.ensembled.kubernetes.lease;

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The disruption budgets that cover members, and what they allow. */
+/** The PDBs that cover an ensemble's members, and how many disruptions they allow. */
 public final class Budgets {
     private Budgets() {}
 

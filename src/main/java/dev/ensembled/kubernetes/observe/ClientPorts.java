@@ -14,13 +14,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The ports at which the servers of an ensemble may accept clients, by the id of the member.
+ * The ports on which an ensemble's servers may accept clients, by member id.
  *
- * @param plainPort the port without TLS
- * @param tls what connections with TLS need; asked only if a server has a port for them
+ * @param plainPort the plaintext port
+ * @param tls supplies the TLS credentials; called only if a server has a TLS port
  */
 public record ClientPorts(Map<Integer, Pod> pods, int plainPort, Supplier<Optional<TlsAccess>> tls) {
-    /** Returns the ports of the pods that exist. */
+    /** Returns the ports of the existing pods. */
     public static ClientPorts of(ObjectNames names, EnsembleObjects live, Supplier<Optional<TlsAccess>> tls) {
         Map<Integer, Pod> pods = new TreeMap<>();
         live.pods()
@@ -28,12 +28,12 @@ public record ClientPorts(Map<Integer, Pod> pods, int plainPort, Supplier<Option
         return new ClientPorts(pods, names.ports().client(), tls);
     }
 
-    /** Returns the ports without TLS, of the servers that have an address. */
+    /** Returns the plaintext addresses of the servers that have an IP address. */
     public Map<Integer, HostPort> plain() {
         return addresses(pod -> Optional.of(plainPort), Optional::empty);
     }
 
-    /** Returns the ports with TLS, of the servers that have an address and such a port. */
+    /** Returns the TLS addresses of the servers that have an IP address and a TLS port. */
     Map<Integer, HostPort> secure() {
         Map<Integer, HostPort> secure = addresses(ClientPorts::securePort, tls);
         secure.values().removeIf(address -> address.tls().isEmpty());

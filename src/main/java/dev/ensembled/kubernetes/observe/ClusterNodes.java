@@ -28,41 +28,47 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The nodes of the cluster at one time, and which of them a pod or a volume can use, by the scheduler's rules for labels and taints. Free
- * resources are not known. All ensembles share one list and its answers. Thread-safe.
+ * A snapshot of the cluster's nodes. It determines which nodes a pod or a volume can use, by the scheduler's rules for
+ * labels and taints; free resources are not considered. All ensembles share one snapshot and its cached results.
+ * Thread-safe.
  */
 final class ClusterNodes {
-    /** The taints with which kubectl, the cluster autoscaler and Karpenter begin a drain. */
+    /** The taints that kubectl, the cluster autoscaler and Karpenter set when they start a drain. */
     private static final Set<String> DRAIN_TAINTS = Set.of(
             "node.kubernetes.io/unschedulable",
             "ToBeDeletedByClusterAutoscaler",
             "karpenter.sh/disrupted",
             "karpenter.sh/disruption");
 
-    /** A node that stays cordoned for longer is parked, and must not hold a rebalancing for ever. */
-    private static final Duration LONGEST_DRAIN = Duration.ofHours(1);
+    /** A node that stays cordoned for longer counts as parked, and must not block rebalancing forever. */
+    private static final Duration MAX_DRAIN_DURATION = Duration.ofHours(1);
 
-    /** Keys that name one machine, such as kubernetes.io/hostname, topology.topolvm.io/node and openebs.io/nodename. */
-    private static final Pattern KEY_OF_A_NODE = Pattern.compile("(.*/)?(hostname|node|nodename|nodeid)");
+    /**
+     * Label keys that identify a single node, such as kubernetes.io/hostname, topology.topolvm.io/node and
+     * openebs.io/nodename.
+     */
+    private static final Pattern NODE_NAME_KEY = Pattern.compile("(.*/)?(hostname|node|nodename|nodeid)");
 
     private final Instant listed;
     private final Map<String, Entry> nodes;
 
-    /** Nodes of earlier lists, each drained at the time when it was first missed. */
+    /**
+     * Nodes that have disappeared since an earlier snapshot. Each counts as drained at the time it was first missing.
+     */
     private final List<Entry> removed;
 
     private final Map<List<Object>, List<Topology.Node>> suitable = new ConcurrentHashMap<>();
     private final Map<List<NodeSelector>, Set<String>> reachable = new ConcurrentHashMap<>();
 
     /**
-     * What is kept of a node.
+     * The retained fields of a node.
      *
-     * @param taints those that reserve it for other pods, and do not merely tell its present state
-     * @param drainBegan empty unless it is cordoned or has the taint of a drain
+     * @param taints the taints that reserve the node for other pods, without those that only reflect its current state
+     * @param drainBegan empty unless the node is cordoned or has a drain taint
      */
     record Entry(Topology.Node node, Map<String, String> labels, List<Taint> taints, Optional<Instant> drainBegan) {}
 
-    /** Creates the list; it has no nodes if they cannot be read. */
+    /** Creates a snapshot, which is empty if the nodes cannot be read. */
     ClusterNodes(Instant listed, List<Entry> entries) {
         this(listed, entries, List.of());
     }
@@ -74,7 +80,10 @@ final class ClusterNodes {
         entries.forEach(entry -> nodes.put(entry.node().name(), entry));
     }
 
-    /** Returns the list that follows this one. A surge upgrade deletes each node that it has drained, perhaps between two lists. */
+    /**
+     * Returns the next snapshot. It remembers removed nodes, because a surge upgrade may drain and delete a node
+     * between two snapshots.
+     */
     ClusterNodes followedBy(List<Entry> entries, Instant now) {
         Set<String> present = entries.stream().map(entry -> entry.node().name()).collect(Collectors.toSet());
         Stream<Entry> missed = nodes.values().stream()
@@ -86,24 +95,24 @@ final class ClusterNodes {
                         Optional.empty()));
         Stream<Entry> earlier = removed.stream()
                 .filter(entry ->
-                        now.isBefore(entry.node().drained().orElseThrow().plus(LONGEST_DRAIN)));
+                        now.isBefore(entry.node().drained().orElseThrow().plus(MAX_DRAIN_DURATION)));
         return new ClusterNodes(now, entries, Stream.concat(earlier, missed).toList());
     }
 
-    /** Returns the entry of a node in the list that follows this one. */
+    /** Returns a node's entry for the next snapshot. */
     Entry next(Node node, Instant now) {
         String name = node.getMetadata().getName();
         List<Taint> taints = node.getSpec().getTaints().stream()
                 .filter(taint -> !"PreferNoSchedule".equals(taint.getEffect()))
                 .toList();
-        List<Taint> ofDrain = taints.stream()
+        List<Taint> drainTaints = taints.stream()
                 .filter(taint -> DRAIN_TAINTS.contains(taint.getKey()))
                 .toList();
         boolean cordoned = Boolean.TRUE.equals(node.getSpec().getUnschedulable());
         Optional<Instant> drainBegan =
-                cordoned || !ofDrain.isEmpty() ? Optional.of(drainBegan(name, ofDrain, now)) : Optional.empty();
+                cordoned || !drainTaints.isEmpty() ? Optional.of(drainBegan(name, drainTaints, now)) : Optional.empty();
         boolean draining = drainBegan
-                .filter(began -> now.isBefore(began.plus(LONGEST_DRAIN)))
+                .filter(began -> now.isBefore(began.plus(MAX_DRAIN_DURATION)))
                 .isPresent();
         boolean ready = Objects.requireNonNullElseGet(node.getStatus(), NodeStatus::new).getConditions().stream()
                 .anyMatch(condition -> condition.getType().equals("Ready")
@@ -120,7 +129,7 @@ final class ClusterNodes {
                 drainBegan);
     }
 
-    /** Karpenter's taint has no time, so such a drain begins with the first list that shows it. */
+    /** Karpenter's taint has no timestamp, so its drain is dated from the first snapshot that shows it. */
     private Instant drainBegan(String node, List<Taint> taints, Instant now) {
         Instant firstSeen =
                 Optional.ofNullable(nodes.get(node)).flatMap(Entry::drainBegan).orElse(now);
@@ -136,7 +145,7 @@ final class ClusterNodes {
                 || taint.getKey().startsWith("node.cloudprovider.kubernetes.io/");
     }
 
-    /** Returns the same nodes, in place of a list that failed at this time. */
+    /** Returns the same nodes with a new timestamp, for use after a failed list. */
     ClusterNodes keptAt(Instant now) {
         return new ClusterNodes(now, List.copyOf(nodes.values()), removed);
     }
@@ -153,7 +162,7 @@ final class ClusterNodes {
         return Optional.ofNullable(nodes.get(name)).map(Entry::node);
     }
 
-    /** Returns the nodes that a pod selects and tolerates, whether they take pods at the moment or not. */
+    /** Returns the nodes that a pod selects and tolerates, whether or not they are schedulable right now. */
     List<Topology.Node> suitableFor(PodSpec pod) {
         return suitable.computeIfAbsent(
                 List.of(pod.getNodeSelector(), affinityOf(pod), pod.getTolerations()),
@@ -193,8 +202,9 @@ final class ClusterNodes {
     }
 
     /**
-     * Returns the one node to which this affinity binds a volume, if it does not exist. A zone without nodes is not such a case: its
-     * volumes are intact, and an autoscaler may add a node. Nor is a node whose storage driver has not labeled it yet.
+     * Returns the node to which this affinity binds a volume, if that node does not exist. A zone without nodes does
+     * not count: its volumes are intact, and an autoscaler may add a node. Neither does a node that its storage driver
+     * has not labeled yet.
      */
     Optional<String> missingNodeOf(NodeSelector affinity) {
         return nodeOf(affinity)
@@ -209,41 +219,44 @@ final class ClusterNodes {
             return Optional.empty();
         }
         NodeSelectorTerm term = affinity.getNodeSelectorTerms().get(0);
-        List<NodeSelectorRequirement> naming = new ArrayList<>(term.getMatchFields());
+        List<NodeSelectorRequirement> nameRequirements = new ArrayList<>(term.getMatchFields());
         term.getMatchExpressions().stream()
-                .filter(required -> KEY_OF_A_NODE.matcher(required.getKey()).matches())
-                .forEach(naming::add);
-        return naming.stream()
-                .filter(required -> required.getOperator().equals("In")
-                        && required.getValues().size() == 1)
-                .map(required -> required.getValues().get(0))
+                .filter(requirement ->
+                        NODE_NAME_KEY.matcher(requirement.getKey()).matches())
+                .forEach(nameRequirements::add);
+        return nameRequirements.stream()
+                .filter(requirement -> requirement.getOperator().equals("In")
+                        && requirement.getValues().size() == 1)
+                .map(requirement -> requirement.getValues().get(0))
                 .findFirst();
     }
 
     private static boolean selects(NodeSelector selector, Entry node) {
         Predicate<NodeSelectorTerm> matches = term -> term.getMatchExpressions().stream()
-                        .allMatch(required -> holds(required, node.labels().get(required.getKey())))
+                        .allMatch(requirement ->
+                                satisfies(requirement, node.labels().get(requirement.getKey())))
                 && term.getMatchFields().stream()
-                        .allMatch(required -> holds(required, node.node().name()));
+                        .allMatch(requirement ->
+                                satisfies(requirement, node.node().name()));
         return selector.getNodeSelectorTerms().stream()
                 .filter(term -> !term.getMatchExpressions().isEmpty()
                         || !term.getMatchFields().isEmpty())
                 .anyMatch(matches);
     }
 
-    private static boolean holds(NodeSelectorRequirement required, String value) {
-        return switch (required.getOperator()) {
-            case "In" -> value != null && required.getValues().contains(value);
-            case "NotIn" -> value == null || !required.getValues().contains(value);
+    private static boolean satisfies(NodeSelectorRequirement requirement, String value) {
+        return switch (requirement.getOperator()) {
+            case "In" -> value != null && requirement.getValues().contains(value);
+            case "NotIn" -> value == null || !requirement.getValues().contains(value);
             case "Exists" -> value != null;
             case "DoesNotExist" -> value == null;
-            case "Gt" -> compare(value, required.getValues()) > 0;
-            case "Lt" -> compare(value, required.getValues()) < 0;
+            case "Gt" -> compare(value, requirement.getValues()) > 0;
+            case "Lt" -> compare(value, requirement.getValues()) < 0;
             default -> false;
         };
     }
 
-    /** What is no number is neither greater nor less. */
+    /** Compares numerically; a non-numeric value is neither greater nor less. */
     private static int compare(String value, List<String> limit) {
         try {
             return limit.isEmpty() ? 0 : Long.compare(Long.parseLong(value), Long.parseLong(limit.get(0)));

@@ -8,22 +8,24 @@ import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import java.util.Objects;
 import java.util.Optional;
 
-/** How the container of a server ended: what its exit code and its last message say. */
+/** How a server's container terminated, according to its exit code and termination message. */
 record ContainerEnd(ContainerStateTerminated state) {
     /** The kubelet's reason for a container that reached its memory limit. */
     static final String MEMORY_LIMIT = "OOMKilled";
 
-    /** Our reason for a container that ended because the heap of its JVM was full. */
+    /** Our own reason for a container that exited because the JVM heap was full. */
     static final String HEAP_FULL = "OutOfMemory";
 
     private static final int HIGHEST_OWN_EXIT_CODE = 128;
 
-    /** Returns the end in a state of a container; empty if there is no state, or the container did not end in it. */
+    /** Returns the termination that a container state describes; empty if the state is null or not terminated. */
     static Optional<ContainerEnd> of(ContainerState state) {
         return Optional.ofNullable(state).map(ContainerState::getTerminated).map(ContainerEnd::new);
     }
 
-    /** Returns which memory was too small, by the kubelet's report or by the last message of the JVM or the server. */
+    /**
+     * Returns which kind of memory ran out, according to the kubelet or the termination message; empty if neither did.
+     */
     Optional<String> shortage() {
         if (MEMORY_LIMIT.equals(state.getReason())) {
             return Optional.of(MEMORY_LIMIT);
@@ -32,8 +34,8 @@ record ContainerEnd(ContainerStateTerminated state) {
     }
 
     /**
-     * Returns the disk state that the start script reported by its exit code. The script reports all data that a server could not
-     * load as corrupt, but a record that exceeds the server's limit is intact.
+     * Returns the disk state that the start script reported through its exit code. The script reports any data that a
+     * server could not load as corrupt, but a record that merely exceeds the server's size limit is intact.
      */
     Disk disk() {
         Disk reported = Disk.ofExitCode(Objects.requireNonNullElse(state.getExitCode(), 0));
@@ -49,7 +51,10 @@ record ContainerEnd(ContainerStateTerminated state) {
         return quoted.isBlank() ? code : code + ": " + quoted.strip();
     }
 
-    /** A container that a signal or a power cut has ended leaves no message, so the kubelet takes the end of its log. */
+    /**
+     * A container that is killed by a signal or a power loss leaves no message, so the kubelet uses the tail of its
+     * log.
+     */
     private boolean wasKilled() {
         return Objects.requireNonNullElse(state.getExitCode(), 0) > HIGHEST_OWN_EXIT_CODE;
     }

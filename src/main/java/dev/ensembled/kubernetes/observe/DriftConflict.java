@@ -9,15 +9,16 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Detects that another manager keeps reverting our repairs. An object that was repaired three times within ten minutes is
- * left alone for ten minutes and then repaired again; each time that does not help, it is left alone for twice as long, up
- * to four hours. The conflict is forgotten once the object has stayed repaired for as long as it was left alone. Kept in
- * memory only: after a restart, the daemon may try again. Thread-safe.
+ * Detects that a different field manager keeps reverting our repairs. After three repairs within ten minutes, an object
+ * is left alone for ten minutes and then repaired again. Each time that repair is reverted too, the pause doubles, up
+ * to four hours. The conflict is forgotten once the object has stayed repaired for as long as the last pause.
+ *
+ * <p>The state is kept in memory only, so a restarted daemon tries again. Thread-safe.
  */
 public final class DriftConflict {
     public static final int REPAIRS = 3;
     public static final Duration WINDOW = Duration.ofMinutes(10);
-    private static final Duration LONGEST = Duration.ofHours(4);
+    private static final Duration MAX_PAUSE = Duration.ofHours(4);
 
     private final Clock clock;
     private final Map<String, Repairs> objects = new HashMap<>();
@@ -31,8 +32,11 @@ public final class DriftConflict {
         private Duration pause = Duration.ZERO;
         private Instant until = Instant.MIN;
 
-        /** Whether nothing of this affects the next repair; the object may not exist any more. */
-        boolean isOver(Instant now) {
+        /**
+         * Whether this record no longer affects the next repair. Expired records are dropped, because the object may be
+         * gone.
+         */
+        boolean isExpired(Instant now) {
             return !now.isBefore(until.plus(pause))
                     && times.stream().allMatch(repair -> repair.isBefore(now.minus(WINDOW)));
         }
@@ -41,7 +45,7 @@ public final class DriftConflict {
     /** Records that an object was repaired. */
     public synchronized void repaired(String object) {
         Instant now = clock.instant();
-        objects.values().removeIf(other -> other.isOver(now));
+        objects.values().removeIf(other -> other.isExpired(now));
         Repairs repairs = objects.computeIfAbsent(object, key -> new Repairs());
         boolean onTrial = !repairs.pause.isZero() && now.isBefore(repairs.until.plus(repairs.pause));
         if (!onTrial) {
@@ -49,9 +53,9 @@ public final class DriftConflict {
         }
         repairs.times.addLast(now);
         repairs.times.removeIf(repair -> repair.isBefore(now.minus(WINDOW)));
-        // The repair at the end of a pause is a trial: the next repair shows that the trial failed.
+        // The first repair after a pause is a trial, and a second repair shows that the trial failed.
         if (repairs.times.size() >= (onTrial ? 2 : REPAIRS)) {
-            repairs.pause = repairs.pause.isZero() ? WINDOW : shorter(repairs.pause.multipliedBy(2), LONGEST);
+            repairs.pause = repairs.pause.isZero() ? WINDOW : min(repairs.pause.multipliedBy(2), MAX_PAUSE);
             repairs.until = now.plus(repairs.pause);
             repairs.times.clear();
         }
@@ -63,7 +67,7 @@ public final class DriftConflict {
         return repairs != null && clock.instant().isBefore(repairs.until);
     }
 
-    private static Duration shorter(Duration one, Duration other) {
-        return one.compareTo(other) < 0 ? one : other;
+    private static Duration min(Duration first, Duration other) {
+        return first.compareTo(other) < 0 ? first : other;
     }
 }

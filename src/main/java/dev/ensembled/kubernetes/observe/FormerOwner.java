@@ -13,17 +13,20 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * What still manages objects and would undo the changes of ensembled, by the marks that such tools leave in metadata.
+ * A tool that still manages an ensemble's objects and would undo ensembled's changes. It is recognized by the marks
+ * that such tools leave in metadata.
  *
- * @param owner its kind and name
- * @param farewell how it gives the objects up without deleting them, as an instruction
+ * @param owner the owner's kind and name
+ * @param farewell instructions for making the owner give up the objects without deleting them
  */
 public record FormerOwner(String owner, String farewell) {
 
-    /** A mark on an object; all objects of one owner have an equal one. */
+    /** An ownership mark on an object. All objects with the same owner have equal marks. */
     private record Mark(String owner, String farewell, String removal) {}
 
-    /** Returns the first owner of any of these objects of one namespace; empty if none has one. */
+    /**
+     * Returns the first owner found among the given objects, which must share a namespace; empty if none has an owner.
+     */
     public static Optional<FormerOwner> of(Collection<? extends HasMetadata> objects) {
         return objects.stream()
                 .flatMap(object -> mark(object).stream())
@@ -57,7 +60,10 @@ public record FormerOwner(String owner, String farewell) {
                 .or(() -> helm(annotations, metadata.getNamespace()));
     }
 
-    /** Garbage collection removes the reference to an owner that was deleted without its dependents. */
+    /**
+     * This mark needs no removal command: the garbage collector removes the reference when the owner is deleted without
+     * its dependents.
+     */
     private static Optional<Mark> controller(ObjectMeta metadata) {
         return Objects.requireNonNullElse(metadata.getOwnerReferences(), List.<OwnerReference>of()).stream()
                 .filter(reference -> Boolean.TRUE.equals(reference.getController()))
@@ -73,7 +79,7 @@ public record FormerOwner(String owner, String farewell) {
                 .findFirst();
     }
 
-    /** The name of an object for kubectl, in which the group makes its kind unambiguous. */
+    /** Returns the object's name for kubectl, qualified by the API group so that the kind is unambiguous. */
     private static String resource(OwnerReference reference) {
         String[] version = reference.getApiVersion().split("/", 2);
         String kind =
@@ -81,7 +87,10 @@ public record FormerOwner(String owner, String farewell) {
         return kind + "/" + reference.getName();
     }
 
-    /** Argo CD before 3.0 recognises its objects by a label that others set, too, so it must own the label. */
+    /**
+     * Argo CD before 3.0 tracks objects by a label that other tools also set, so the label counts only if Argo CD owns
+     * it.
+     */
     private static Optional<Mark> argoByInstance(ObjectMeta metadata, Map<String, String> labels) {
         String key = "app.kubernetes.io/instance";
         boolean owned = Objects.requireNonNullElse(metadata.getManagedFields(), List.<ManagedFieldsEntry>of()).stream()

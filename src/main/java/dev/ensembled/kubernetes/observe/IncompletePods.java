@@ -13,12 +13,18 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Finds the members for which the StatefulSet controller has work to do: the pod is missing, has ended for good, or lacks a PVC. */
+/**
+ * Finds the members for which the StatefulSet controller has work to do: the pod is missing, has terminated for good,
+ * or lacks a PVC.
+ */
 public final class IncompletePods {
 
     private IncompletePods() {}
 
-    /** Returns their ids. The first ordinal counts too: after errors, the controller waits for up to 1,000 s before it tries again. */
+    /**
+     * Returns the ids of those members. The first ordinal counts too, because after errors the controller backs off for
+     * up to 1,000 s.
+     */
     public static Set<Integer> of(Desired desired, EnsembleObjects live) {
         ObjectNames names = ObjectNames.of(desired);
         return live.statefulSet().filter(set -> createsPods(names, set)).stream()
@@ -28,7 +34,7 @@ public final class IncompletePods {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Whether this is our StatefulSet, and its status names the revision of its present template. */
+    /** Whether the StatefulSet is ours, and its status names the revision of its current template. */
     public static boolean createsPods(ObjectNames names, StatefulSet set) {
         return names.isOurs(set)
                 && !set.isMarkedForDeletion()

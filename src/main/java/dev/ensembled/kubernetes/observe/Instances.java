@@ -22,14 +22,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Converts pods to instances of servers. */
+/** Converts pods to server instances. */
 final class Instances {
 
-    /** The only field of a running pod that determines its server and can be changed in place. */
-    private static final Difference IMAGE = ofServer("image");
+    /** The only field that determines a pod's server and can be changed while the pod runs. */
+    private static final Difference IMAGE = serverField("image");
 
-    /** The name of a container cannot be changed, so the client that owns this field is the one that created the pod. */
-    private static final Difference NAME = ofServer("name");
+    /** A container's name is immutable, so the manager that owns this field is the one that created the pod. */
+    private static final Difference NAME = serverField("name");
 
     private Instances() {}
 
@@ -53,13 +53,14 @@ final class Instances {
                 .ready(
                         ready.filter(condition -> condition.getStatus().equals("True"))
                                 .isPresent(),
-                        // The node's clock dates this, and may be behind that of the API server
+                        // This timestamp comes from the node's clock, which may be behind the API server's.
                         ready.map(PodCondition::getLastTransitionTime)
                                 .map(Instant::parse)
                                 .filter(changed -> changed.isAfter(created))
                                 .orElse(created))
                 .location(Optional.ofNullable(pod.getSpec().getNodeName()))
-                // Kubernetes 1.35 and later copies it from the node, which the daemon may not read
+                // Kubernetes 1.35 and later copies this label from the node, which the daemon may lack permission to
+                // read.
                 .zone(Optional.ofNullable(pod.getMetadata().getLabels().get(Topology.ZONE)))
                 .disk(PodPhase.disk(pod))
                 .starting(PodPhase.isStarting(pod))
@@ -69,7 +70,7 @@ final class Instances {
                 .build();
     }
 
-    /** In the pods of a former owner, the container of the server may have another name. */
+    /** In a previous owner's pods, the server container may have a different name. */
     private static Optional<Container> server(Pod pod) {
         List<Container> containers = pod.getSpec().getContainers();
         return containers.stream()
@@ -88,9 +89,9 @@ final class Instances {
     }
 
     /**
-     * Returns the digest of an image that was set in the pod after its creation. An image that differs from the template
-     * because admission rewrote it at creation does not count, and neither does an image of which nothing is on record: a
-     * pod that is replaced without need would be replaced endlessly.
+     * Returns the digest of the image if it was changed after the pod was created. An image that admission rewrote at
+     * creation does not count, and neither does an image without a recorded manager: a pod that was replaced needlessly
+     * would be replaced again and again.
      */
     private static Optional<String> editedImage(Pod pod, Map<String, String> aspects) {
         Optional<String> digest = pod.getSpec().getContainers().stream()
@@ -107,7 +108,7 @@ final class Instances {
         return edited ? digest : Optional.empty();
     }
 
-    private static Difference ofServer(String field) {
+    private static Difference serverField(String field) {
         return new Difference(
                 "spec.containers[" + PodPhase.SERVER + "]." + field,
                 List.of(

@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Saves the last comparison of each ensemble's objects with their manifests. Most ensembles are settled most of the time, and rendering and
- * comparing their manifests costs more than everything else in a cycle. Thread-safe.
+ * Caches the last comparison of each ensemble's objects with their manifests. Most ensembles are settled most of the
+ * time, and rendering and comparing manifests costs more than the rest of a cycle. Thread-safe.
  */
 public final class LastComparisons {
     private final PerEnsemble<Comparison> last;
@@ -32,51 +32,53 @@ public final class LastComparisons {
     /**
      * How the objects differ from their manifests.
      *
-     * @param objects compared with the manifests that have the released pod template
-     * @param unreleased compared with those of the spec; empty if that is the same
-     * @param aspects of the pod template that the spec asks for
+     * @param objects the differences from the manifests with the released pod template
+     * @param unreleased the differences from the manifests with the desired pod template; empty if the two templates
+     *     are the same
+     * @param aspects the aspects of the desired pod template
      */
     public record Differences(List<ObjectState> objects, List<ObjectState> unreleased, Map<String, String> aspects) {}
 
-    /** What a comparison depends on: the wish, and the versions of the objects that were compared with it. */
-    private record Basis(Wish wish, Set<String> versions) {}
+    /** The cache key of a comparison: the inputs of the manifests, and the versions of the compared objects. */
+    private record Key(ManifestInputs inputs, Set<String> versions) {}
 
-    /** What the manifests depend on. */
-    private record Wish(Desired desired, Shape shape) {}
+    /** The inputs from which the manifests are rendered. */
+    private record ManifestInputs(Desired desired, Shape shape) {}
 
     /**
-     * A comparison.
+     * A cached comparison.
      *
-     * @param manifests are reused while the objects change and the wish does not, as in a rollout, until the next garbage
-     *     collection: they are larger than everything else that is kept of an ensemble
-     * @param states empty if an object was not as wanted: what is reported of it depends on more than this basis
+     * @param manifests reused while only the objects change, as in a rollout; weakly referenced, because manifests are
+     *     larger than everything else that is kept for an ensemble
+     * @param states empty if any object differed, because the reported state of such an object depends on more than the
+     *     key
      */
-    private record Comparison(Basis basis, WeakReference<Manifests> manifests, Optional<Differences> states) {
-        Optional<Manifests> manifests(Wish wish) {
-            return basis.wish().equals(wish) ? Optional.ofNullable(manifests.get()) : Optional.empty();
+    private record Comparison(Key key, WeakReference<Manifests> manifests, Optional<Differences> states) {
+        Optional<Manifests> manifests(ManifestInputs inputs) {
+            return key.inputs().equals(inputs) ? Optional.ofNullable(manifests.get()) : Optional.empty();
         }
     }
 
-    /** Returns the states of the objects; compares them only if that can give another result than the last time. */
+    /** Returns the states of the objects. Compares them again only if the result could differ from the last one. */
     public Differences of(
             Desired desired, Shape shape, EnsembleObjects live, Function<Manifests, Differences> comparison) {
-        Wish wish = new Wish(desired, shape);
-        Basis basis = new Basis(wish, versions(live));
-        Optional<Comparison> known = Optional.ofNullable(last.get(desired.id()));
-        return known.filter(comparable -> comparable.basis().equals(basis))
+        ManifestInputs inputs = new ManifestInputs(desired, shape);
+        Key key = new Key(inputs, versions(live));
+        Optional<Comparison> cached = Optional.ofNullable(last.get(desired.id()));
+        return cached.filter(previous -> previous.key().equals(key))
                 .flatMap(Comparison::states)
                 .orElseGet(() -> {
-                    Manifests manifests = known.flatMap(comparable -> comparable.manifests(wish))
+                    Manifests manifests = cached.flatMap(previous -> previous.manifests(inputs))
                             .orElseGet(() -> Manifests.of(desired, shape));
                     Differences states = comparison.apply(manifests);
-                    boolean asWanted = states.unreleased().isEmpty()
+                    boolean allCurrent = states.unreleased().isEmpty()
                             && states.objects().stream().allMatch(state -> state.state() == State.CURRENT);
                     last.put(
                             desired.id(),
                             new Comparison(
-                                    basis,
+                                    key,
                                     new WeakReference<>(manifests),
-                                    asWanted ? Optional.of(states) : Optional.empty()));
+                                    allCurrent ? Optional.of(states) : Optional.empty()));
                     return states;
                 });
     }

@@ -33,16 +33,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The members of an ensemble: those that have a pod, those that the spec asks for, and those of the committed
- * configuration, which need not be among either.
+ * Observes an ensemble's members. They are the union of the members that have a pod, the members in the spec, and the
+ * members in the committed configuration.
  */
 public record Members(
         Function<Map<Integer, HostPort>, Map<Integer, Server>> servers, PodEvents events, ServerLog log, Clock clock) {
     /**
      * Returns the members.
      *
-     * @param unresolved the names of servers that DNS does not resolve
-     * @param tls what connections with TLS to these servers need; empty if they have no certificate for clients
+     * @param unresolved the server names that DNS does not resolve
+     * @param tls supplies the credentials for TLS connections to the servers; empty if they have no certificate for
+     *     clients
      */
     public List<Member> of(
             Desired desired,
@@ -53,9 +54,9 @@ public record Members(
             Supplier<Optional<TlsAccess>> tls) {
         ClientPorts ports = ClientPorts.of(names, live, tls);
         Map<Integer, Pod> pods = ports.pods();
-        ServerAnswers answered = ServerAnswers.of(ports, desired.spec().tls().requiredForClients(), servers);
-        Map<Integer, HostPort> addresses = answered.addresses();
-        Map<Integer, Server> answers = answered.servers();
+        ServerAnswers responses = ServerAnswers.of(ports, desired.spec().tls().requiredForClients(), servers);
+        Map<Integer, HostPort> addresses = responses.addresses();
+        Map<Integer, Server> answers = responses.servers();
 
         Set<Integer> ids = new TreeSet<>(pods.keySet());
         desired.members().stream().map(MemberSlot::id).forEach(ids::add);
@@ -75,7 +76,7 @@ public record Members(
     }
 
     /**
-     * Returns the ids of the newest committed configuration that the servers report; otherwise of the last one observed.
+     * Returns the ids in the newest committed configuration that a server reports, or else in the last one observed.
      */
     private static Set<Integer> committed(Collection<Server> answers, EnsembleStatus status) {
         Set<Integer> lastSeen = new TreeSet<>(status.voters());
@@ -102,12 +103,12 @@ public record Members(
     }
 
     private Member missing(int id, ObjectNames names, EnsembleObjects live, EnsembleStatus status) {
-        // Nothing in the cluster shows since when a pod has been missing, so the status of the ensemble remembers it
-        String why = status.missingSince(id)
+        // Nothing in the cluster shows how long a pod has been missing, so the ensemble's status records it.
+        String reason = status.missingSince(id)
                 .flatMap(since -> events.release(names, names.pod(id), since)
                         .or(() -> live.statefulSet().flatMap(set -> whyNotCreated(names.pod(id), set, live, since))))
                 .orElse("pod does not exist");
-        return new Member(id, Optional.empty(), new Server.Down(why), Optional.empty());
+        return new Member(id, Optional.empty(), new Server.Down(reason), Optional.empty());
     }
 
     private Optional<String> whyNotCreated(String pod, StatefulSet set, EnsembleObjects live, Instant since) {
@@ -123,14 +124,14 @@ public record Members(
         Set<String> volumes = used.stream()
                 .flatMap(claim -> Stream.ofNullable(claim.getSpec().getVolumeName()))
                 .collect(Collectors.toSet());
-        PodPhase seen = events.explained(pod, PodPhase.of(pod, clock.instant()));
-        PodPhase phase = seen.problem() == Problem.UNSCHEDULABLE
+        PodPhase podPhase = events.explained(pod, PodPhase.of(pod, clock.instant()));
+        PodPhase phase = podPhase.problem() == Problem.UNSCHEDULABLE
                 ? used.stream()
                         .filter(Volumes::isEmpty)
                         .findFirst()
-                        .map(claim -> events.explained(seen, claim))
-                        .orElse(seen)
-                : events.explained(pod, seen, volumes);
+                        .map(claim -> events.explained(podPhase, claim))
+                        .orElse(podPhase)
+                : events.explained(pod, podPhase, volumes);
         boolean lacksData = PodPhase.isFailedMount(volumes, phase.reason(), phase.message());
         Instance.Builder instance =
                 Instances.of(pod, phase).toBuilder().problem(lacksData ? Problem.DATA_VOLUME : phase.problem());
@@ -139,16 +140,18 @@ public record Members(
         }
         return instance.moved(log.moved(pod, phase, server))
                 .diagnosis(log.diagnosis(pod, phase, server))
-                .diskReport(log.diskReport(pod, phase, server, pointsToTheDisk(status), mayBeFilling(server, used)))
+                .diskReport(log.diskReport(pod, phase, server, suspectsDisk(status), mayBeFilling(server, used)))
                 .build();
     }
 
-    private static boolean pointsToTheDisk(EnsembleStatus status) {
+    private static boolean suspectsDisk(EnsembleStatus status) {
         return Stream.of(VitalSign.VOLUME, VitalSign.DISK, VitalSign.BACKLOG, VitalSign.ELECTIONS)
                 .anyMatch(sign -> status.isTrue(sign.condition()));
     }
 
-    /** Only a hint: the length of a transaction log includes preallocated space, and a volume may be larger than its claim. */
+    /**
+     * Only a hint: the size of a transaction log includes preallocated space, and a volume may be larger than its PVC.
+     */
     private static boolean mayBeFilling(Server server, List<PersistentVolumeClaim> claims) {
         long fileBytes =
                 server.serving().map(serving -> serving.load().fileBytes()).orElse(0L);

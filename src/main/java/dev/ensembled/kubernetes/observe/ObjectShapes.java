@@ -27,21 +27,23 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The current shape of an ensemble's objects, which a change has to keep. */
+/** Derives the current shape of an ensemble's objects, which a change has to preserve. */
 public final class ObjectShapes {
     private ObjectShapes() {}
 
     /**
-     * Returns the shape that keeps what exists: no fewer replicas than the StatefulSet has, and its claim templates,
-     * which cannot be changed.
+     * Returns a shape that preserves the existing StatefulSet: it has at least as many replicas, and the same claim
+     * templates, which are immutable.
      */
-    public static Shape of(Desired desired, Workload servers, int wanted, String credentials) {
+    public static Shape of(Desired desired, Workload servers, int desiredReplicas, String credentials) {
         Optional<StatefulSet> set = servers.set();
         return new Shape(
-                Math.max(wanted, set.map(ObjectShapes::replicas).orElse(0)),
-                set.map(found -> otherClaims(desired, found, servers.claims())).orElse(Map.of()),
+                Math.max(desiredReplicas, set.map(ObjectShapes::replicas).orElse(0)),
+                set.map(found -> differingTemplates(desired, found, servers.claims()))
+                        .orElse(Map.of()),
                 credentials,
-                set.map(found -> log(desired, found)).orElseGet(() -> logWithoutSet(desired, servers, wanted)));
+                set.map(found -> log(desired, found))
+                        .orElseGet(() -> logWithoutSet(desired, servers, desiredReplicas)));
     }
 
     private static boolean usesLogVolume(ObjectNames names, Pod pod) {
@@ -60,7 +62,10 @@ public final class ObjectShapes {
         return LogVolume.hasLeft(Aspects.of(pod.getMetadata().getAnnotations())) ? LogVolume.LEAVING : LogVolume.OWN;
     }
 
-    /** Whether the StatefulSet can return to the template of this pod: a server would not find a transaction log that has moved since. */
+    /**
+     * Whether the StatefulSet can return to this pod's template. It cannot if the transaction log has moved since,
+     * because a server would not find the log.
+     */
     public static boolean keepsLogOf(ObjectNames names, StatefulSet set, Pod pod) {
         boolean moves = Stream.of(pod.getMetadata(), set.getSpec().getTemplate().getMetadata())
                 .anyMatch(metadata -> LogVolume.hasLeft(Aspects.of(metadata.getAnnotations())));
@@ -72,17 +77,17 @@ public final class ObjectShapes {
     }
 
     /**
-     * A StatefulSet that does not exist any more was deleted to be created again with the wanted volumes, or by a person: then servers may
-     * still have their transaction log on a volume that the spec no longer asks for.
+     * A missing StatefulSet was deleted either to be recreated with the desired volumes, or by a user. In the second
+     * case, servers may still have their transaction log on a volume that the spec no longer asks for.
      */
-    private static LogVolume logWithoutSet(Desired desired, Workload servers, int wanted) {
+    private static LogVolume logWithoutSet(Desired desired, Workload servers, int desiredReplicas) {
         if (desired.spec().storage().log() != null) {
             return LogVolume.OWN;
         }
         ObjectNames names = ObjectNames.of(desired);
-        List<Pod> there = servers.pods().get();
-        boolean hasLogs = there.stream().anyMatch(pod -> usesLogVolume(names, pod))
-                || (there.size() < wanted
+        List<Pod> pods = servers.pods().get();
+        boolean hasLogs = pods.stream().anyMatch(pod -> usesLogVolume(names, pod))
+                || (pods.size() < desiredReplicas
                         && servers.claims().get().stream()
                                 .filter(claim -> claim.getMetadata().getDeletionTimestamp() == null)
                                 .flatMap(
@@ -91,14 +96,14 @@ public final class ObjectShapes {
         return hasLogs ? LogVolume.LEAVING : LogVolume.SHARED;
     }
 
-    /** Whether a StatefulSet makes claims for the transaction log alone. */
+    /** Whether a StatefulSet has a separate claim template for the transaction log. */
     public static boolean hasLogTemplate(ObjectNames names, StatefulSet set) {
         return !names.logClaim().equals(names.dataClaim())
                 && set.getSpec().getVolumeClaimTemplates().stream()
                         .anyMatch(template -> name(template).equals(names.logClaim()));
     }
 
-    /** Returns how servers that start now connect to each other. */
+    /** Returns the quorum TLS mode for servers that start now. */
     public static QuorumTls quorumTls(Desired desired, Workload servers) {
         List<Peer> peers = servers.pods().get().stream()
                 .map(pod -> new Peer(mode(pod.getMetadata()), PodPhase.isReady(pod)))
@@ -119,8 +124,8 @@ public final class ObjectShapes {
     }
 
     /**
-     * Whether the StatefulSet has to be recreated for claims that are larger, or for other volumes. That waits until no server has its
-     * transaction log on a volume that the spec no longer asks for.
+     * Whether the StatefulSet has to be recreated for larger or different volumes. Dropping the log volume waits until
+     * no server has its transaction log on it.
      */
     public static boolean lags(Desired desired, StatefulSet set, EnsembleObjects live) {
         LogVolume log = log(desired, set);
@@ -136,15 +141,19 @@ public final class ObjectShapes {
         boolean getsLog = log == LogVolume.SHARED && desired.spec().storage().log() != null;
         return getsLog
                 || live.claims().stream().anyMatch(claim -> isObsolete(desired, set, claim))
-                || otherClaims(desired, set, live::claims).entrySet().stream()
-                        .filter(claim -> !claim.getValue().isForSameVolumes(wanted(desired, claim.getKey())))
+                || differingTemplates(desired, set, live::claims).entrySet().stream()
+                        .filter(claim -> !claim.getValue().isForSameVolumes(desiredTemplate(desired, claim.getKey())))
                         .anyMatch(claim -> replaced
                                 || !haveVolumes(desired, claim.getKey(), live.claims())
                                 || claim.getValue().bytes()
-                                        < wanted(desired, claim.getKey()).bytes());
+                                        < desiredTemplate(desired, claim.getKey())
+                                                .bytes());
     }
 
-    /** A revert must not depend on a log volume that cannot be provisioned, and a PVC without a volume has never held a log. */
+    /**
+     * An unbound PVC has never held a log, so it counts too: a revert must not depend on a log volume that cannot be
+     * provisioned.
+     */
     private static boolean hasLogOnDataVolume(ObjectNames names, String pod, EnsembleObjects live) {
         boolean neverHadVolume = live.find("PersistentVolumeClaim", names.logClaim() + "-" + pod)
                 .filter(claim -> Volumes.isEmpty((PersistentVolumeClaim) claim))
@@ -160,22 +169,23 @@ public final class ObjectShapes {
         return Objects.requireNonNullElse(set.getSpec().getReplicas(), 1);
     }
 
-    private static Map<String, ClaimTemplate> otherClaims(
+    private static Map<String, ClaimTemplate> differingTemplates(
             Desired desired, StatefulSet set, Supplier<List<PersistentVolumeClaim>> claims) {
         return set.getSpec().getVolumeClaimTemplates().stream()
-                .filter(template -> !present(template).equals(wanted(desired, name(template))))
-                .filter(template -> !kept(desired, template, claims).equals(wanted(desired, name(template))))
-                .collect(Collectors.toMap(ObjectShapes::name, template -> kept(desired, template, claims)));
+                .filter(template -> !currentTemplate(template).equals(desiredTemplate(desired, name(template))))
+                .filter(template ->
+                        !retainedTemplate(desired, template, claims).equals(desiredTemplate(desired, name(template))))
+                .collect(Collectors.toMap(ObjectShapes::name, template -> retainedTemplate(desired, template, claims)));
     }
 
-    private static ClaimTemplate present(PersistentVolumeClaim template) {
+    private static ClaimTemplate currentTemplate(PersistentVolumeClaim template) {
         return new ClaimTemplate(
                 Volumes.bytes(template.getSpec().getResources().getRequests()),
                 template.getSpec().getStorageClassName(),
                 Objects.requireNonNullElse(template.getMetadata().getLabels(), Map.of()));
     }
 
-    /** Whether a volume exists for a claim of this template. Until then, nothing keeps it from being another one. */
+    /** Whether any PVC from this template has a volume. Until one has, the template can change freely. */
     private static boolean haveVolumes(Desired desired, String template, List<PersistentVolumeClaim> claims) {
         String prefix = template + "-" + ObjectNames.of(desired).statefulSet() + "-";
         return claims.stream()
@@ -183,46 +193,47 @@ public final class ObjectShapes {
                 .anyMatch(claim -> !Volumes.isEmpty(claim));
     }
 
-    /** Whether a claim that has no volume asks for another one than the spec, as former claim templates did. */
+    /** Whether an unbound PVC from a previous claim template requests a different volume than the spec does. */
     private static boolean isObsolete(Desired desired, StatefulSet set, PersistentVolumeClaim claim) {
         return Volumes.isEmpty(claim)
                 && Volumes.origin(claim, Optional.of(set)) == Origin.FORMER
                 && ObjectNames.of(desired)
                         .claim(claim.getMetadata().getName())
-                        // Without the claim template, the PVC of a log volume is a leftover that no pod waits for.
+                        // Without the claim template, a log volume's PVC is a leftover that no pod waits for.
                         .filter(place -> !place.isOfLog() || hasLogTemplate(ObjectNames.of(desired), set))
-                        .filter(place -> isOther(desired.spec().storage(), place.isOfLog(), claim))
+                        .filter(place -> differsFromSpec(desired.spec().storage(), place.isOfLog(), claim))
                         .isPresent();
     }
 
-    private static boolean isOther(StorageSpec storage, boolean ofLog, PersistentVolumeClaim claim) {
-        String wanted = storage.storageClassName(ofLog);
-        return storage.bytes(ofLog) != Volumes.requestedBytes(claim)
-                || (wanted != null && !wanted.equals(claim.getSpec().getStorageClassName()));
+    private static boolean differsFromSpec(StorageSpec storage, boolean forLog, PersistentVolumeClaim claim) {
+        String storageClass = storage.storageClassName(forLog);
+        return storage.bytes(forLog) != Volumes.requestedBytes(claim)
+                || (storageClass != null && !storageClass.equals(claim.getSpec().getStorageClassName()));
     }
 
     /**
-     * Returns what a claim template keeps until the StatefulSet is recreated. Its storage class is kept while volumes are being replaced,
-     * and while there is none; otherwise another class in the spec is applied, and the API server's refusal is reported.
+     * Returns the values that a claim template keeps until the StatefulSet is recreated. The storage class is kept
+     * while volumes are being replaced, and while no volume exists. Otherwise a new class in the spec is applied, and
+     * the API server's rejection is reported.
      */
-    private static ClaimTemplate kept(
+    private static ClaimTemplate retainedTemplate(
             Desired desired, PersistentVolumeClaim template, Supplier<List<PersistentVolumeClaim>> claims) {
         boolean replaced = desired.spec().storage().replacement() == Replacement.Rolling;
-        boolean isLeft = desired.spec().storage().log() == null
+        boolean isDroppedLog = desired.spec().storage().log() == null
                 && name(template).equals(ObjectNames.of(desired).logClaim());
-        return replaced || isLeft || !haveVolumes(desired, name(template), claims.get())
-                ? present(template)
+        return replaced || isDroppedLog || !haveVolumes(desired, name(template), claims.get())
+                ? currentTemplate(template)
                 : new ClaimTemplate(
-                        present(template).bytes(),
-                        wanted(desired, name(template)).storageClass(),
-                        present(template).labels());
+                        currentTemplate(template).bytes(),
+                        desiredTemplate(desired, name(template)).storageClass(),
+                        currentTemplate(template).labels());
     }
 
-    private static ClaimTemplate wanted(Desired desired, String template) {
+    private static ClaimTemplate desiredTemplate(Desired desired, String template) {
         StorageSpec storage = desired.spec().storage();
         ObjectNames names = ObjectNames.of(desired);
-        boolean ofLog = template.equals(names.logClaim());
-        return new ClaimTemplate(storage.bytes(ofLog), storage.storageClassName(ofLog), names.claimLabels());
+        boolean forLog = template.equals(names.logClaim());
+        return new ClaimTemplate(storage.bytes(forLog), storage.storageClassName(forLog), names.claimLabels());
     }
 
     private static String name(PersistentVolumeClaim template) {

@@ -30,25 +30,28 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Compares the objects that should exist with those that do. Pure.
+ * Compares the desired objects with the existing ones, without side effects.
  *
  * <ol>
- *   <li>An object that does not exist is missing; it has drifted (was deleted) if the ensemble has been bootstrapped. Of
- *       ConfigMaps, whose names change with their content, only those that the StatefulSet names count as having existed.
- *   <li>An object that was applied from other manifests is outdated.
- *   <li>A StatefulSet that is as wanted except for the size of its claims lags: it has to be re-created.
- *   <li>An object that was applied from these manifests and differs has drifted; it is in a drift conflict if that keeps happening.
- *       An object that was deleted, and a StatefulSet with too few replicas, never are: they are always repaired.
- *   <li>Changes that admission makes to the pod template are neither: pods are created by the same rules, and a repair
- *       would not help. Nor are those to other objects, unless the safety of the ensemble depends on the field.
- *   <li>Claims, and ConfigMaps that only older pods need, are not applied. If they lack the mark that other tools must not
- *       prune them, or labels of the resource, they are outdated.
- *   <li>A ConfigMap of ours that no pod and no template needs any more is surplus, once the StatefulSet is settled; so is a NetworkPolicy
- *       that the spec does not ask for any more.
+ *   <li>An object that does not exist is missing. If the ensemble has been bootstrapped, the object was deleted and
+ *       counts as drifted. A ConfigMap's name changes with its content, so a ConfigMap counts as deleted only if the
+ *       StatefulSet or a pod refers to it.
+ *   <li>An object that was applied from different manifests is outdated.
+ *   <li>A StatefulSet that is up to date except for its claim templates is lagging, and has to be recreated.
+ *   <li>An object that was applied from these manifests but differs from them has drifted. If that keeps happening, it
+ *       is in a drift conflict. A deleted object and a StatefulSet with too few replicas are never in conflict: they
+ *       are always repaired.
+ *   <li>Changes that admission makes to the pod template are ignored, because pods are created by the same rules and a
+ *       repair would not help. Its changes to other objects are ignored too, unless the ensemble's safety depends on
+ *       the field.
+ *   <li>PVCs, and ConfigMaps that only older pods need, are not applied. They are outdated if they lack the resource's
+ *       labels or the annotations that keep other tools from pruning them.
+ *   <li>Once the StatefulSet is settled, a ConfigMap of ours that no pod or template needs is surplus. So is a
+ *       NetworkPolicy that the spec no longer asks for.
  * </ol>
  *
- * @param lagging whether the StatefulSet's claims would have to be larger
- * @param holding whether the manifests have the released pod template, which is not what the spec asks for
+ * @param lagging whether the StatefulSet's claim templates have to change
+ * @param holding whether the manifests have the released pod template instead of the desired one
  */
 public record ObjectStates(
         ObjectNames names,
@@ -57,7 +60,7 @@ public record ObjectStates(
         boolean lagging,
         boolean holding,
         DriftConflict conflict) {
-    /** Compares with manifests that have the pod template of the spec. */
+    /** Creates a comparison for manifests with the desired pod template. */
     public ObjectStates(
             ObjectNames names, EnsembleObjects live, boolean formed, boolean lagging, DriftConflict conflict) {
         this(names, live, formed, lagging, false, conflict);
@@ -83,31 +86,31 @@ public record ObjectStates(
                         set.getMetadata().getGeneration());
     }
 
-    private ObjectState state(HasMetadata wanted) {
-        String kind = wanted.getKind();
-        String name = wanted.getMetadata().getName();
+    private ObjectState state(HasMetadata manifest) {
+        String kind = manifest.getKind();
+        String name = manifest.getMetadata().getName();
         Optional<HasMetadata> found = live.find(kind, name);
         if (found.isEmpty()) {
-            return new ObjectState(kind, name, absent(wanted), List.of(), "");
+            return new ObjectState(kind, name, absent(manifest), List.of(), "");
         }
-        return state(wanted, found.get()).in(ObjectVersions.of(found.get()));
+        return state(manifest, found.get()).in(ObjectVersions.of(found.get()));
     }
 
-    private ObjectState state(HasMetadata wanted, HasMetadata found) {
-        String kind = wanted.getKind();
-        String name = wanted.getMetadata().getName();
+    private ObjectState state(HasMetadata manifest, HasMetadata found) {
+        String kind = manifest.getKind();
+        String name = manifest.getMetadata().getName();
         boolean isHeld = holding && found instanceof StatefulSet;
-        JsonNode there = CanonicalJson.tree(found);
-        List<Difference> differences = Drift.between(CanonicalJson.tree(wanted), there).stream()
-                .filter(difference -> !isByAdmission(kind, difference, there))
+        JsonNode actual = CanonicalJson.tree(found);
+        List<Difference> differences = Drift.between(CanonicalJson.tree(manifest), actual).stream()
+                .filter(difference -> !isByAdmission(kind, difference, actual))
                 .filter(difference -> !isHeld || !difference.path().endsWith(Manifests.APPLIED))
                 .toList();
         List<String> paths = differences.stream().map(Difference::path).toList();
-        // A template that was read back has another digest than it was applied with, so only its fields can be
+        // A template that was read back has a different digest than when it was applied, so only its fields can be
         // compared.
-        boolean sameWish = isAppliedFrom(wanted, found)
-                || (isHeld && differences.stream().allMatch(difference -> isHeldField(difference, there)));
-        if (!sameWish) {
+        boolean sameManifest = isAppliedFrom(manifest, found)
+                || (isHeld && differences.stream().allMatch(difference -> isHeldField(difference, actual)));
+        if (!sameManifest) {
             return new ObjectState(kind, name, State.OUTDATED, paths, "");
         }
         if (differences.isEmpty()) {
@@ -116,27 +119,30 @@ public record ObjectStates(
                     : new ObjectState(kind, name, State.CURRENT, List.of(), "");
         }
         String changedBy = differences.stream()
-                .flatMap(difference -> FieldOwner.of(difference, there, RecentWrites.FIELD_MANAGER).stream())
+                .flatMap(difference -> FieldOwner.of(difference, actual, RecentWrites.FIELD_MANAGER).stream())
                 .findFirst()
                 .orElse("");
         return new ObjectState(kind, name, drifted(kind, name, paths), paths, changedBy);
     }
 
-    /** Replicas that ensembled itself has set are outdated, and have not drifted. */
-    private static boolean isHeldField(Difference difference, JsonNode there) {
+    /** A replica count that ensembled itself set is outdated, not drifted. */
+    private static boolean isHeldField(Difference difference, JsonNode actual) {
         return difference.path().startsWith("spec.template.")
                 || (difference.path().equals("spec.replicas")
-                        && FieldOwner.of(difference, there, RecentWrites.FIELD_MANAGER)
+                        && FieldOwner.of(difference, actual, RecentWrites.FIELD_MANAGER)
                                 .isPresent());
     }
 
-    private State absent(HasMetadata wanted) {
-        String name = wanted.getMetadata().getName();
-        boolean wasThere = formed && (!(wanted instanceof ConfigMap) || needed().contains(name));
-        return wasThere ? State.DRIFTED : State.MISSING;
+    private State absent(HasMetadata manifest) {
+        String name = manifest.getMetadata().getName();
+        boolean existed = formed && (!(manifest instanceof ConfigMap) || needed().contains(name));
+        return existed ? State.DRIFTED : State.MISSING;
     }
 
-    /** The number of replicas differs only if it is too small, and the ensemble may be down until that is repaired. */
+    /**
+     * Too few replicas are never a conflict, because the ensemble may be down until they are repaired. The count
+     * differs only if it is too small.
+     */
     private State drifted(String kind, String name, List<String> paths) {
         boolean lacksServers = kind.equals("StatefulSet") && paths.contains("spec.replicas");
         return !lacksServers && conflict.isInConflict(RecentWrites.key(names, kind, name))
@@ -144,7 +150,7 @@ public record ObjectStates(
                 : State.DRIFTED;
     }
 
-    private static boolean isByAdmission(String kind, Difference difference, JsonNode there) {
+    private static boolean isByAdmission(String kind, Difference difference, JsonNode actual) {
         boolean harmless =
                 switch (kind) {
                     case "StatefulSet" -> difference.path().startsWith("spec.template.");
@@ -152,10 +158,10 @@ public record ObjectStates(
                     case "ConfigMap" -> false;
                     default -> true;
                 };
-        return harmless && FieldOwner.isOnly(RecentWrites.FIELD_MANAGER, difference, there);
+        return harmless && FieldOwner.isOnly(RecentWrites.FIELD_MANAGER, difference, actual);
     }
 
-    /** Returns the objects that are kept in addition to the manifests and lack the mark for other tools. */
+    /** Returns the objects that are kept in addition to the manifests but lack their labels or opt-out annotations. */
     private List<ObjectState> unmarked(List<ObjectState> states) {
         Set<String> known = states.stream().map(ObjectState::label).collect(Collectors.toSet());
         return live.kept(names)
@@ -186,10 +192,10 @@ public record ObjectStates(
     private List<ObjectState> surplus(Manifests desired) {
         Set<String> needed = needed();
         desired.objects().forEach(object -> needed.add(object.getMetadata().getName()));
-        Stream<ConfigMap> former = live.configMaps().stream()
+        Stream<ConfigMap> configMaps = live.configMaps().stream()
                 .filter(map -> map.getMetadata().getName().startsWith(names.configMapPrefix()));
         Stream<NetworkPolicy> policies = live.policies().stream().filter(names::isNamed);
-        return Stream.<HasMetadata>concat(former, policies)
+        return Stream.<HasMetadata>concat(configMaps, policies)
                 .filter(object -> !needed.contains(object.getMetadata().getName()))
                 .map(object -> new ObjectState(
                                 object.getKind(), object.getMetadata().getName(), State.SURPLUS, List.of(), "")
@@ -213,12 +219,12 @@ public record ObjectStates(
         }
     }
 
-    /** Whether an object was applied from this manifest last. */
-    public static boolean isAppliedFrom(HasMetadata wanted, HasMetadata found) {
-        return Objects.equals(applied(wanted), applied(found));
+    /** Whether an object was last applied from this manifest. */
+    public static boolean isAppliedFrom(HasMetadata manifest, HasMetadata found) {
+        return Objects.equals(appliedDigest(manifest), appliedDigest(found));
     }
 
-    private static String applied(HasMetadata object) {
+    private static String appliedDigest(HasMetadata object) {
         Map<String, String> annotations = object.getMetadata().getAnnotations();
         return annotations == null ? null : annotations.get(Manifests.APPLIED);
     }

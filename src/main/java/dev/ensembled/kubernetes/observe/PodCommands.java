@@ -6,10 +6,13 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
 import java.util.stream.Collectors;
 
-/** The commands that repair the server of a pod. */
+/** The commands that a user can run to repair a pod's server. */
 record PodCommands(Pod pod) implements Diagnosis.Commands {
 
-    /** The container only runs while it waits for a start permit. A new pod does so at once, without the back-off of this one. */
+    /**
+     * The container runs only while it waits for a start permit. The pod is deleted first, because a new pod gets there
+     * immediately, without the current pod's backoff.
+     */
     @Override
     public String moveLogAside(String fileName) {
         String move = "sh -c 'cd ${ENSEMBLED_DATALOG:-/datalog} && mv version-2/" + fileName + " .'";
@@ -21,7 +24,7 @@ record PodCommands(Pod pod) implements Diagnosis.Commands {
         return exec("mv /data/version-2 /data/version-2.$(date +%s)") + " && " + delete();
     }
 
-    /** The server's own image has chown, and needs no other registry. */
+    /** Uses the server's own image, which has chown, so that no other registry is needed. */
     @Override
     public String changeOwner(String owner) {
         Container server = pod.getSpec().getContainers().stream()

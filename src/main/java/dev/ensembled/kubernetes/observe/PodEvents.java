@@ -30,20 +30,21 @@ import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
 /**
- * Explains why a pod does not start where the pod itself does not show the reason: a volume that is not attached or mounted
- * shows only in the pod's Events, and a pod that a quota or an admission webhook refuses only in those of the StatefulSet.
- * They are read on demand, because watching all Events of a cluster costs too much. Thread-safe.
+ * Explains from Events why a pod does not start, when the pod itself shows no reason. A volume that fails to attach or
+ * mount appears only in the pod's Events, and a rejection by a quota or an admission webhook only in the StatefulSet's.
+ * Events are read on demand, because watching all of them is too expensive. Thread-safe.
  */
 public final class PodEvents {
     private static final Logger LOG = Logger.getLogger(PodEvents.class);
-    private static final Duration LONG_ENOUGH = Duration.ofSeconds(15);
+    private static final Duration GRACE_PERIOD = Duration.ofSeconds(15);
 
-    /** After a burst, Kubernetes lets a controller report one Event for each object in this time. */
+    /** After a burst, Kubernetes lets a controller report only one Event per object in this interval. */
     private static final Duration EVENT_RATE_LIMIT = Duration.ofMinutes(5);
 
-    private static final Set<String> SAY_NOTHING = Set.of("", "Pending", "ContainerCreating", "PodInitializing");
+    private static final Set<String> UNINFORMATIVE_REASONS =
+            Set.of("", "Pending", "ContainerCreating", "PodInitializing");
 
-    /** Of a storage class that cannot make the volume, and of a claim without a class. */
+    /** The Event reasons for a storage class that cannot provision the volume, and for a PVC without a class. */
     private static final Set<String> NO_VOLUME = Set.of("ProvisioningFailed", "FailedBinding");
 
     private final KubernetesClient client;
@@ -58,35 +59,38 @@ public final class PodEvents {
         this.released = new ThrottledLookup<>(clock);
     }
 
-    /** Returns the phase of a pod, with the reason from its newest Event if it has no reason itself. */
+    /** Returns a pod's phase, with the reason taken from its newest Event if the pod shows none. */
     PodPhase explained(Pod pod, PodPhase phase) {
         Instant created = Instant.parse(pod.getMetadata().getCreationTimestamp());
         boolean unexplained = phase.phase() == Phase.PENDING
-                && SAY_NOTHING.contains(phase.reason())
-                && clock.instant().isAfter(created.plus(LONG_ENOUGH));
+                && UNINFORMATIVE_REASONS.contains(phase.reason())
+                && clock.instant().isAfter(created.plus(GRACE_PERIOD));
         return unexplained
-                ? newest.ask(pod.getMetadata().getUid(), () -> telling(pod, ask(pod.getMetadata())))
+                ? newest.ask(pod.getMetadata().getUid(), () -> newestRelevant(pod, listEvents(pod.getMetadata())))
                         .map(event -> new PodPhase(phase.phase(), event.getReason(), text(event.getMessage())))
                         .orElse(phase)
                 : phase;
     }
 
     /**
-     * Returns the phase of a pod whose container has ended, with the reason why it is not started again if one of these volumes cannot be
-     * mounted. After a reboot of its node, the pod shows only how its last container ended.
+     * Returns the phase of a pod whose container has terminated, with the mount failure of one of these volumes if that
+     * prevents the restart. After a node reboot, the pod itself shows only how its last container terminated.
      */
     PodPhase explained(Pod pod, PodPhase phase, Set<String> volumes) {
         boolean isLate = PodPhase.readiness(pod)
                 .map(PodCondition::getLastTransitionTime)
                 .filter(unready ->
-                        clock.instant().isAfter(Instant.parse(unready).plus(LONG_ENOUGH)))
+                        clock.instant().isAfter(Instant.parse(unready).plus(GRACE_PERIOD)))
                 .isPresent();
         if (phase.phase() != Phase.CRASHED || phase.problem() == Problem.BACK_OFF || !isLate) {
             return phase;
         }
-        return newest.ask(pod.getMetadata().getUid() + "/mount", () -> failedMount(volumes, ask(pod.getMetadata())))
-                .filter(event ->
-                        PodPhase.lastStart(pod).filter(at(event)::isAfter).isPresent())
+        return newest.ask(
+                        pod.getMetadata().getUid() + "/mount",
+                        () -> failedMount(volumes, listEvents(pod.getMetadata())))
+                .filter(event -> PodPhase.lastStart(pod)
+                        .filter(timestamp(event)::isAfter)
+                        .isPresent())
                 .map(event -> new PodPhase(phase.phase(), event.getReason(), event.getMessage()))
                 .orElse(phase);
     }
@@ -97,10 +101,13 @@ public final class PodEvents {
                 .toList());
     }
 
-    /** Adds to the phase of a pod why a claim has no volume: the pod shows neither the claim nor its storage class. */
+    /**
+     * Adds the reason why a PVC is unbound to a pod's phase, because the pod shows neither the PVC nor its storage
+     * class.
+     */
     PodPhase explained(PodPhase phase, PersistentVolumeClaim claim) {
         String storageClass = claim.getSpec().getStorageClassName();
-        return newest.ask(claim.getMetadata().getUid(), () -> latest(ask(claim.getMetadata(), Map.of())))
+        return newest.ask(claim.getMetadata().getUid(), () -> latest(listEvents(claim.getMetadata(), Map.of())))
                 .filter(event -> NO_VOLUME.contains(event.getReason()))
                 .map(event -> new PodPhase(
                         phase.phase(),
@@ -115,26 +122,28 @@ public final class PodEvents {
     }
 
     /**
-     * Returns the warning of a StatefulSet that explains why its pod is missing.
+     * Returns the StatefulSet's warning that explains why a pod is missing.
      *
      * @param since when the pod was first missing
      */
     Optional<String> refusal(StatefulSet set, String pod, Instant since) {
-        return clock.instant().isAfter(since.plus(LONG_ENOUGH))
-                ? newest.ask(set.getMetadata().getUid() + "/" + pod, () -> refusing(pod, since, ask(set.getMetadata())))
+        return clock.instant().isAfter(since.plus(GRACE_PERIOD))
+                ? newest.ask(
+                                set.getMetadata().getUid() + "/" + pod,
+                                () -> creationFailure(pod, since, listEvents(set.getMetadata())))
                         .map(event -> event.getReason() + " (" + summary(event) + ")")
                 : Optional.empty();
     }
 
     /**
-     * Returns why a pod that exists counts as missing: its labels were changed. Its StatefulSet has released it then, and cannot create
-     * another one of that name.
+     * Explains a pod that exists but counts as missing because its labels were changed. The StatefulSet has then
+     * released the pod, and cannot create a new one with the same name.
      *
      * @param since when the pod was first missing
      */
     Optional<String> release(ObjectNames names, String pod, Instant since) {
         String namespace = names.id().namespace();
-        return clock.instant().isAfter(since.plus(LONG_ENOUGH))
+        return clock.instant().isAfter(since.plus(GRACE_PERIOD))
                 ? released.ask(namespace + "/" + pod, () -> find(namespace, pod)
                         .flatMap(found -> withoutLabels(found, names.podSelector())))
                 : Optional.empty();
@@ -169,13 +178,13 @@ public final class PodEvents {
     }
 
     /**
-     * Returns the newest failure to create this pod, or else the failure at another ordinal that keeps the controller from reaching it. An old
-     * failure to create is about a pod that was created in the end.
+     * Returns the newest failure to create this pod, or else a failure at a different ordinal that keeps the controller
+     * from reaching it. Older creation failures are ignored, because those pods were eventually created.
      */
-    static Optional<Event> refusing(String pod, Instant since, List<Event> events) {
+    static Optional<Event> creationFailure(String pod, Instant since, List<Event> events) {
         List<Event> rejections = events.stream()
                 .filter(event -> "FailedCreate".equals(event.getReason()))
-                .filter(event -> !at(event).isBefore(since.truncatedTo(ChronoUnit.SECONDS)))
+                .filter(event -> !timestamp(event).isBefore(since.truncatedTo(ChronoUnit.SECONDS)))
                 .toList();
         return latest(rejections.stream()
                         .filter(event -> text(event.getMessage()).contains("Pod " + pod + " "))
@@ -183,11 +192,11 @@ public final class PodEvents {
                 .or(() -> latest(rejections))
                 .or(() -> latest(events.stream()
                         .filter(event -> "FailedUpdate".equals(event.getReason()))
-                        .filter(event -> at(event).isAfter(since.minus(EVENT_RATE_LIMIT)))
+                        .filter(event -> timestamp(event).isAfter(since.minus(EVENT_RATE_LIMIT)))
                         .toList()));
     }
 
-    /** The message of a rejected update continues with a diff of the whole pod. */
+    /** Shortens the message of a rejected update, which ends with a diff of the whole pod. */
     static String summary(Event event) {
         String message = text(event.getMessage());
         return "FailedUpdate".equals(event.getReason())
@@ -195,12 +204,12 @@ public final class PodEvents {
                 : message;
     }
 
-    /** Returns no Events if they cannot be read: the pod stays unexplained, which is no reason to abort the observation. */
-    private List<Event> ask(ObjectMeta object) {
-        return ask(object, Map.of("type", "Warning"));
+    /** Lists an object's warnings. If they cannot be read, the pod stays unexplained and the observation continues. */
+    private List<Event> listEvents(ObjectMeta object) {
+        return listEvents(object, Map.of("type", "Warning"));
     }
 
-    private List<Event> ask(ObjectMeta object, Map<String, String> fields) {
+    private List<Event> listEvents(ObjectMeta object, Map<String, String> fields) {
         try {
             return client.v1()
                     .events()
@@ -218,20 +227,20 @@ public final class PodEvents {
         }
     }
 
-    /** Returns the newest Event. What prevented the scheduling of a pod does not count once the pod has a node. */
-    static Optional<Event> telling(Pod pod, List<Event> events) {
+    /** Returns the newest Event. Scheduling failures are ignored once the pod has a node. */
+    static Optional<Event> newestRelevant(Pod pod, List<Event> events) {
         boolean hasNode = pod.getSpec().getNodeName() != null;
         return events.stream()
                 .filter(event -> event.getReason() != null)
                 .filter(event -> !hasNode || !event.getReason().equals("FailedScheduling"))
-                .max(Comparator.comparing(PodEvents::at));
+                .max(Comparator.comparing(PodEvents::timestamp));
     }
 
     private static Optional<Event> latest(List<Event> events) {
-        return events.stream().max(Comparator.comparing(PodEvents::at));
+        return events.stream().max(Comparator.comparing(PodEvents::timestamp));
     }
 
-    private static Instant at(Event event) {
+    private static Instant timestamp(Event event) {
         String micro =
                 event.getEventTime() == null ? null : event.getEventTime().getTime();
         return Stream.of(event.getLastTimestamp(), micro, event.getFirstTimestamp())

@@ -19,21 +19,21 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The phase of a pod, with the reason in the words of Kubernetes.
+ * A pod's phase, with the reason as Kubernetes reports it.
  *
- * <p>A pod on a node that has stopped reporting is recognized without reading nodes: the node lifecycle controller then
- * sets the condition Ready to False and leaves ContainersReady at True, which the kubelet never does for a pod without
- * readiness gates (MarkPodsNotReady in Kubernetes 1.34). A pod that still exists well after the time at which it should
- * have been gone is on an unreachable node too.
+ * <p>A pod on a node that has stopped reporting is recognized without reading nodes. The node lifecycle controller then
+ * sets the Ready condition to False and leaves ContainersReady at True, which the kubelet never does for a pod without
+ * readiness gates (MarkPodsNotReady in Kubernetes 1.34). A pod that still exists well after its deletion deadline also
+ * counts as being on an unreachable node.
  */
 public record PodPhase(Phase phase, String reason, String message) {
-    private static final Duration GONE_BY_THEN = Duration.ofSeconds(15);
+    private static final Duration DELETION_GRACE = Duration.ofSeconds(15);
     static final String SERVER = "zookeeper";
 
     public static PodPhase of(Pod pod, Instant now) {
         PodStatus status = Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new);
         if (pod.getMetadata().getDeletionTimestamp() != null) {
-            return leaving(pod, now);
+            return terminating(pod, now);
         }
         if (nodeLost(pod, status)) {
             return new PodPhase(
@@ -42,12 +42,13 @@ public record PodPhase(Phase phase, String reason, String message) {
         return switch (text(status.getPhase())) {
             case "Unknown" -> new PodPhase(Phase.UNKNOWN, text(status.getReason()), text(status.getMessage()));
             case "Failed", "Succeeded" ->
-                new PodPhase(Phase.CRASHED, either(status.getReason(), status.getPhase()), text(status.getMessage()));
+                new PodPhase(
+                        Phase.CRASHED, firstNonBlank(status.getReason(), status.getPhase()), text(status.getMessage()));
             default -> ofServer(status);
         };
     }
 
-    /** The problem on which a decision depends, by the reason. */
+    /** Maps the reason to the problem that decisions depend on. */
     Problem problem() {
         return switch (reason) {
             case ContainerEnd.MEMORY_LIMIT -> Problem.MEMORY_LIMIT;
@@ -62,8 +63,8 @@ public record PodPhase(Phase phase, String reason, String message) {
     }
 
     /**
-     * Kubernetes documents no closed list of reasons: those of a waiting container, of the condition PodScheduled and of
-     * Events are recognized by the words that they have in common, such as ErrImagePull and ImagePullBackOff.
+     * Kubernetes documents no complete list of reasons. Those from waiting containers, the PodScheduled condition and
+     * Events are therefore recognized by common substrings, such as "image" in ErrImagePull and ImagePullBackOff.
      */
     private static Problem startProblem(String reason) {
         if (reason.contains("schedul")) {
@@ -76,26 +77,29 @@ public record PodPhase(Phase phase, String reason, String message) {
                 : Problem.NONE;
     }
 
-    /** Whether the kubelet reports that one of these PersistentVolumes cannot be mounted; it uses the same reason for Secrets. */
+    /**
+     * Whether the kubelet reports that one of these PersistentVolumes cannot be mounted. The name is checked because
+     * the kubelet uses the same reason for Secrets.
+     */
     static boolean isFailedMount(Set<String> volumes, String reason, String message) {
         return "FailedMount".equals(reason)
                 && volumes.stream().anyMatch(name -> message.contains("volume \"" + name + "\""));
     }
 
-    /** Returns when the server's last container was started; empty if none has ended. */
+    /** Returns the start time of the server's last terminated container; empty if none has terminated. */
     static Optional<Instant> lastStart(Pod pod) {
         return server(Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new))
                 .flatMap(container ->
                         ContainerEnd.of(container.getState()).or(() -> ContainerEnd.of(container.getLastState())))
-                // The kubelet has no time for a container that its runtime has lost.
+                // The kubelet reports no start time for a container that the runtime has lost.
                 .map(end -> end.state().getStartedAt() == null
                         ? Instant.MIN
                         : Instant.parse(end.state().getStartedAt()));
     }
 
-    private static PodPhase leaving(Pod pod, Instant now) {
+    private static PodPhase terminating(Pod pod, Instant now) {
         Instant due = Instant.parse(pod.getMetadata().getDeletionTimestamp());
-        return now.isAfter(due.plus(GONE_BY_THEN))
+        return now.isAfter(due.plus(DELETION_GRACE))
                 ? new PodPhase(
                         Phase.UNKNOWN,
                         "NotGone",
@@ -124,7 +128,8 @@ public record PodPhase(Phase phase, String reason, String message) {
         }
         if (state.getTerminated() != null) {
             return crashed(
-                    either(state.getTerminated().getReason(), "Terminated"), new ContainerEnd(state.getTerminated()));
+                    firstNonBlank(state.getTerminated().getReason(), "Terminated"),
+                    new ContainerEnd(state.getTerminated()));
         }
         ContainerStateWaiting waiting = state.getWaiting();
         return last.map(end -> crashed(waiting == null ? "Waiting" : text(waiting.getReason()), end))
@@ -147,7 +152,7 @@ public record PodPhase(Phase phase, String reason, String message) {
                 .isPresent();
     }
 
-    /** Whether the container of the server runs, and the pod has not been ready since that container was started. */
+    /** Whether the server container is running, and the pod has not been ready since that container started. */
     static boolean isStarting(Pod pod) {
         PodStatus status = Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new);
         return server(status)
@@ -164,8 +169,8 @@ public record PodPhase(Phase phase, String reason, String message) {
                 .isPresent();
     }
 
-    /** Returns the termination message of the server's last container; empty if the pod has been ready after it. */
-    static Optional<String> lastWords(Pod pod) {
+    /** Returns the termination message of the server's last container; empty if the pod has been ready since. */
+    static Optional<String> terminationMessage(Pod pod) {
         return server(Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new))
                 .filter(container ->
                         container.getState() == null || container.getState().getRunning() == null || isStarting(pod))
@@ -184,13 +189,13 @@ public record PodPhase(Phase phase, String reason, String message) {
         if (unscheduled.isPresent()) {
             return new PodPhase(
                     Phase.PENDING,
-                    either(unscheduled.get().getReason(), "Unschedulable"),
+                    firstNonBlank(unscheduled.get().getReason(), "Unschedulable"),
                     text(unscheduled.get().getMessage()));
         }
         for (ContainerStatus init : status.getInitContainerStatuses()) {
-            Optional<PodPhase> held = heldBy(init);
-            if (held.isPresent()) {
-                return held.get();
+            Optional<PodPhase> blocked = blockedBy(init);
+            if (blocked.isPresent()) {
+                return blocked.get();
             }
         }
         return waiting == null
@@ -198,7 +203,7 @@ public record PodPhase(Phase phase, String reason, String message) {
                 : new PodPhase(Phase.PENDING, text(waiting.getReason()), text(waiting.getMessage()));
     }
 
-    private static Optional<PodPhase> heldBy(ContainerStatus init) {
+    private static Optional<PodPhase> blockedBy(ContainerStatus init) {
         ContainerState state = Objects.requireNonNullElseGet(init.getState(), ContainerState::new);
         String name = "init container " + init.getName() + ": ";
         if (state.getWaiting() != null && !text(state.getWaiting().getReason()).equals("PodInitializing")) {
@@ -211,15 +216,15 @@ public record PodPhase(Phase phase, String reason, String message) {
                 && !Integer.valueOf(0).equals(state.getTerminated().getExitCode())) {
             return Optional.of(new PodPhase(
                     Phase.PENDING,
-                    "Init:" + either(state.getTerminated().getReason(), "Error"),
+                    "Init:" + firstNonBlank(state.getTerminated().getReason(), "Error"),
                     name + "exit code " + state.getTerminated().getExitCode()));
         }
         return Optional.empty();
     }
 
     /**
-     * Returns the disk state that the start script reported by its exit code. An earlier exit says nothing about a server that was
-     * started later, so a container that runs has no such report.
+     * Returns the disk state that the start script reported through its exit code. A running container has no such
+     * report, because an earlier exit says nothing about a server that started later.
      */
     static Disk disk(Pod pod) {
         PodStatus status = Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new);
@@ -232,7 +237,7 @@ public record PodPhase(Phase phase, String reason, String message) {
                 .orElse(Disk.FINE);
     }
 
-    /** Returns the status of the container of the server. In the pods of a former owner, the container may have another name. */
+    /** Returns the server container's status. In a previous owner's pods, the container may have a different name. */
     private static Optional<ContainerStatus> server(PodStatus status) {
         List<ContainerStatus> containers = status.getContainerStatuses();
         return containers.stream()
@@ -241,7 +246,7 @@ public record PodPhase(Phase phase, String reason, String message) {
                 .or(() -> containers.stream().findFirst());
     }
 
-    /** Whether the server of a pod serves, as the readiness probe found last. */
+    /** Whether a pod's server is serving, according to the last readiness probe. */
     public static boolean isReady(Pod pod) {
         return pod.getMetadata().getDeletionTimestamp() == null
                 && readiness(pod)
@@ -259,7 +264,7 @@ public record PodPhase(Phase phase, String reason, String message) {
                 .findFirst();
     }
 
-    private static String either(String first, String second) {
+    private static String firstNonBlank(String first, String second) {
         return first == null || first.isBlank() ? second : first;
     }
 

@@ -17,12 +17,13 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Recognizes a pod template under another name. The name of a revision is a digest of the template as Kubernetes stores it, and a
- * new version of Kubernetes may store the same template in another way: the upgrade to 1.34.0 or 1.34.1 gave every StatefulSet a new revision
- * (kubernetes#134773), and each server would be restarted for nothing. Thread-safe.
+ * Recognizes the same pod template under a different revision name. A revision's name is a digest of the template as
+ * Kubernetes stores it, and a new Kubernetes version may store the same template differently. The upgrade to 1.34.0 or
+ * 1.34.1 gave every StatefulSet a new revision (kubernetes#134773), which would restart every server for nothing.
+ * Thread-safe.
  */
 public final class RevisionNames {
-    private static final int MOST_KNOWN = 10_000;
+    private static final int MAX_CACHE_SIZE = 10_000;
 
     private final KubernetesClient client;
     private final Map<String, Boolean> same = new ConcurrentHashMap<>();
@@ -33,7 +34,9 @@ public final class RevisionNames {
         this.comparisons = new ThrottledLookup<>(clock);
     }
 
-    /** Returns the members with the name of the target for each instance that was created from the same template. */
+    /**
+     * Returns the members, with the target's revision name on each instance that was created from the same template.
+     */
     public List<Member> unified(String namespace, List<Member> members, Revision target) {
         return members.stream()
                 .map(member -> member.instance()
@@ -51,14 +54,14 @@ public final class RevisionNames {
     }
 
     /**
-     * The revisions are read only if nothing that ensembled itself has set differs, and once: their content cannot change. Without the
-     * right to read them, they count as different until it is given.
+     * Reads the revisions only if all aspects that ensembled sets are equal, and only once, because revisions are
+     * immutable. They count as different for as long as the daemon lacks permission to read them.
      */
     private boolean isSame(String namespace, Instance instance, Revision target) {
         if (instance.aspects().isEmpty() || !instance.aspects().equals(target.aspects())) {
             return false;
         }
-        if (same.size() >= MOST_KNOWN) {
+        if (same.size() >= MAX_CACHE_SIZE) {
             same.clear();
         }
         String names = namespace + "/" + instance.revision() + "/" + target.id();
@@ -71,11 +74,11 @@ public final class RevisionNames {
     }
 
     /** Returns whether two revisions have the same template; empty if the daemon may not read them. */
-    private Optional<Boolean> compare(String namespace, String one, String other) {
-        return ApiFailure.calling("compare the revisions " + one + " and " + other, () -> {
+    private Optional<Boolean> compare(String namespace, String first, String second) {
+        return ApiFailure.calling("compare the revisions " + first + " and " + second, () -> {
             try {
-                Optional<JsonNode> former = template(namespace, one);
-                return Optional.of(former.isPresent() && former.equals(template(namespace, other)));
+                Optional<JsonNode> firstTemplate = template(namespace, first);
+                return Optional.of(firstTemplate.isPresent() && firstTemplate.equals(template(namespace, second)));
             } catch (KubernetesClientException e) {
                 if (new ApiFailure(e).refused()) {
                     return Optional.empty();
@@ -85,7 +88,7 @@ public final class RevisionNames {
         });
     }
 
-    /** Returns the template of a revision; empty if it does not exist any more. */
+    /** Returns a revision's template; empty if the revision no longer exists. */
     private Optional<JsonNode> template(String namespace, String revision) {
         return Optional.ofNullable(client.apps()
                         .controllerRevisions()

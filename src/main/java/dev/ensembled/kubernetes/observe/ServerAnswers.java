@@ -7,31 +7,33 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * What servers report, and the port at which they do, by the id of the member.
+ * The servers' responses, and the addresses at which they were queried, by member id.
  *
- * @param addresses of all servers that have one
+ * @param addresses the address of every server that has one
  */
 record ServerAnswers(Map<Integer, HostPort> addresses, Map<Integer, Server> servers) {
 
     /**
-     * Asks all servers without TLS, and then those that refuse it with TLS: the port may be closed, or the server be down.
+     * Queries all servers in plaintext, then retries with TLS where the connection was refused: the plaintext port may
+     * be closed, or the server may be down.
      *
-     * @param tlsRequired whether clients have to use TLS: then a server that has a port with TLS gets no password without it
+     * @param tlsRequired whether clients must use TLS; if so, a server with a TLS port is never sent a password in
+     *     plaintext
      */
     static ServerAnswers of(
-            ClientPorts ports, boolean tlsRequired, Function<Map<Integer, HostPort>, Map<Integer, Server>> ask) {
+            ClientPorts ports, boolean tlsRequired, Function<Map<Integer, HostPort>, Map<Integer, Server>> query) {
         Map<Integer, HostPort> addresses = ports.plain();
         if (tlsRequired) {
             addresses.putAll(ports.secure());
         }
-        Map<Integer, Server> answers = ask(addresses, ask);
-        Map<Integer, HostPort> refusing = new TreeMap<>(addresses);
-        refusing.keySet().removeIf(id -> !answers.get(id).isDown());
-        refusing.values().removeIf(address -> address.tls().isPresent());
-        if (!refusing.isEmpty()) {
+        Map<Integer, Server> answers = query(addresses, query);
+        Map<Integer, HostPort> creationFailure = new TreeMap<>(addresses);
+        creationFailure.keySet().removeIf(id -> !answers.get(id).isDown());
+        creationFailure.values().removeIf(address -> address.tls().isPresent());
+        if (!creationFailure.isEmpty()) {
             Map<Integer, HostPort> secure = ports.secure();
-            secure.keySet().retainAll(refusing.keySet());
-            ask(secure, ask).forEach((id, answer) -> {
+            secure.keySet().retainAll(creationFailure.keySet());
+            query(secure, query).forEach((id, answer) -> {
                 if (!answer.isDown()) {
                     answers.put(id, answer);
                     addresses.put(id, secure.get(id));
@@ -41,8 +43,8 @@ record ServerAnswers(Map<Integer, HostPort> addresses, Map<Integer, Server> serv
         return new ServerAnswers(addresses, answers);
     }
 
-    private static Map<Integer, Server> ask(
-            Map<Integer, HostPort> addresses, Function<Map<Integer, HostPort>, Map<Integer, Server>> ask) {
-        return addresses.isEmpty() ? new TreeMap<>() : new TreeMap<>(ask.apply(addresses));
+    private static Map<Integer, Server> query(
+            Map<Integer, HostPort> addresses, Function<Map<Integer, HostPort>, Map<Integer, Server>> query) {
+        return addresses.isEmpty() ? new TreeMap<>() : new TreeMap<>(query.apply(addresses));
     }
 }

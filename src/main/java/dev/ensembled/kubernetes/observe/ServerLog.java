@@ -21,28 +21,28 @@ import java.util.regex.Pattern;
 import org.jboss.logging.Logger;
 
 /**
- * Reads what only the log of a server's container reveals: how much data a server that does not serve yet has moved, why it cannot sync, and
- * how full and slow its volumes are. Each read is a request to the API server, so the log of a healthy server is read rarely. Nothing else of
- * the log is kept. Thread-safe.
+ * Reads what only a server's container log reveals: how much data a starting server has transferred, why it cannot
+ * sync, and how full and slow its volumes are. Each read is a request to the API server, so a healthy server's log is
+ * read rarely. The rest of the log is discarded. Thread-safe.
  */
 public final class ServerLog {
     private static final Logger LOG = Logger.getLogger(ServerLog.class);
     private static final Pattern MOVED =
             Pattern.compile("^ensembled: not serving yet, and moves data: ([0-9]{1,18}) bytes", Pattern.MULTILINE);
-    private static final Duration LONG_ENOUGH = Duration.ofSeconds(15);
-    /** More than twice the interval at which the script reports it. */
+    private static final Duration GRACE_PERIOD = Duration.ofSeconds(15);
+    /** More than twice the interval at which the script reports progress. */
     private static final int RECENT_SECONDS = 25;
 
     private static final Duration DISK_INTERVAL = Duration.ofMinutes(5);
     private static final Duration SUSPECT_DISK_INTERVAL = Duration.ofSeconds(25);
-    /** About as many lines as fit into the limit of bytes, which would cut off the newest ones. */
+    /** Roughly the number of lines that fit in the byte limit, which would otherwise cut off the newest lines. */
     private static final int DISK_LINES = 3000;
 
     private static final int RECENT_LINES = 500;
-    private static final int MOST_BYTES = 512 * 1024;
+    private static final int MAX_BYTES = 512 * 1024;
 
     private static final String LOG_PATH = "/api/v1/namespaces/%s/pods/%s/log?container=" + PodPhase.SERVER
-            + "&sinceSeconds=%d&limitBytes=" + MOST_BYTES;
+            + "&sinceSeconds=%d&limitBytes=" + MAX_BYTES;
 
     private final KubernetesClient client;
     private final Clock clock;
@@ -56,7 +56,10 @@ public final class ServerLog {
         this.disks = new ThrottledLookup<>(clock, DISK_INTERVAL);
     }
 
-    /** Returns how many bytes the server has moved since its start; empty if it serves, does not run, or moves nothing. */
+    /**
+     * Returns how many bytes the server has transferred since it started; empty if it is serving, not running, or
+     * transferring nothing.
+     */
     Optional<Long> moved(Pod pod, PodPhase phase, Server server) {
         return server.isUnknown()
                 ? Optional.empty()
@@ -64,19 +67,19 @@ public final class ServerLog {
     }
 
     /**
-     * Returns why a server does not serve, by its recent log, or else by the termination message of its last container. A server
-     * that answers has loaded its data, so that message is out of date then.
+     * Returns why a server is not serving, from its recent log or else from its last container's termination message. A
+     * server that responds has loaded its data, so the termination message is then outdated.
      */
     Optional<Diagnosis> diagnosis(Pod pod, PodPhase phase, Server server) {
-        return recent(pod, phase, server).flatMap(Recent::diagnosis).or(() -> PodPhase.lastWords(pod)
-                .filter(words -> !server.isServing() && !server.isNotServing())
-                .flatMap(words -> Diagnosis.ofExit(words, new PodCommands(pod))));
+        return recent(pod, phase, server).flatMap(Recent::diagnosis).or(() -> PodPhase.terminationMessage(pod)
+                .filter(message -> !server.isServing() && !server.isNotServing())
+                .flatMap(message -> Diagnosis.ofExit(message, new PodCommands(pod))));
     }
 
     /**
-     * Whether a server answers neither ensembled nor its probe, on a node that is alive. The pod's status may be stale, so the proof of life is
-     * that the kubelet has just served the log. A server that the network has cut off gets no connections and fails its probe too, but
-     * it logs its attempts to reach its peers.
+     * Whether a server responds neither to ensembled nor to its probe, although its node is alive. The pod's status may
+     * be stale, so the node counts as alive only if the kubelet has just served the log. A server that is cut off by
+     * the network also gets no connections and fails its probe, but it logs its attempts to reach its peers.
      */
     boolean isUnresponsive(Pod pod, PodPhase phase, Server server) {
         return server.timedOut()
@@ -87,7 +90,7 @@ public final class ServerLog {
                         .isPresent();
     }
 
-    /** Whether the log has no line of the JVM. The start script keeps writing while the JVM hangs. */
+    /** Whether the log has no line from the JVM. The start script keeps writing while the JVM hangs. */
     static boolean isSilent(String log) {
         return log.lines().allMatch(line -> line.isBlank() || line.startsWith("ensembled: "));
     }
@@ -103,10 +106,11 @@ public final class ServerLog {
     }
 
     /**
-     * Returns how full and how slow the volumes of a pod are. If the log cannot be read, the previous report stands.
+     * Returns how full and how slow a pod's volumes are. If the log cannot be read, the previous report stands.
      *
      * @param suspect whether a finding points to the disk, so that the log is worth reading often
-     * @param mayBeFilling the same for the size of the server's files, which matters only while the server is written to
+     * @param mayBeFilling whether the server's files are large enough for frequent reads, which matters only while it
+     *     receives writes
      */
     DiskReport diskReport(Pod pod, PodPhase phase, Server server, boolean suspect, boolean mayBeFilling) {
         if (phase.phase() != Phase.RUNNING) {
@@ -130,15 +134,19 @@ public final class ServerLog {
                 .orElse(DiskReport.NOTHING);
     }
 
-    /** @param idle whether nothing was written since the reading before, so that the log has caught up with the last write */
+    /**
+     * A disk report, with the server's zxid at the time.
+     *
+     * @param idle whether nothing was written since the previous reading, so that the log reflects the last write
+     */
     private record DiskReading(DiskReport report, long zxid, boolean idle) {}
 
-    /** Returns the newest number in the log; empty if the log contains none. */
+    /** Returns the latest byte count in the log; empty if the log contains none. */
     static Optional<Long> moved(String log) {
-        Matcher said = MOVED.matcher(log);
+        Matcher matcher = MOVED.matcher(log);
         Optional<Long> newest = Optional.empty();
-        while (said.find()) {
-            newest = Optional.of(Long.valueOf(said.group(1)));
+        while (matcher.find()) {
+            newest = Optional.of(Long.valueOf(matcher.group(1)));
         }
         return newest;
     }
@@ -147,11 +155,14 @@ public final class ServerLog {
         return PodPhase.readiness(pod)
                 .filter(condition -> condition.getStatus().equals("False"))
                 .map(condition -> Instant.parse(condition.getLastTransitionTime()))
-                .filter(unready -> clock.instant().isAfter(unready.plus(LONG_ENOUGH)))
+                .filter(unready -> clock.instant().isAfter(unready.plus(GRACE_PERIOD)))
                 .isPresent();
     }
 
-    /** Returns empty if the log cannot be read, which is no reason to abort the observation, or if a former owner started the server. */
+    /**
+     * Returns empty if a previous owner started the server, or if the log cannot be read, which must not abort the
+     * observation.
+     */
     private Optional<String> read(Pod running, long seconds, String lines) {
         ObjectMeta pod = running.getMetadata();
         if (running.getStatus().getContainerStatuses().stream()
@@ -159,7 +170,8 @@ public final class ServerLog {
             return Optional.empty();
         }
         try {
-            // The client's own method waits until the pod is ready, and the log may be read because it is not.
+            // The client's own method waits until the pod is ready, but the log is often needed precisely because it is
+            // not.
             return Optional.ofNullable(
                     client.raw(LOG_PATH.formatted(pod.getNamespace(), pod.getName(), seconds) + lines));
         } catch (KubernetesClientException e) {

@@ -22,34 +22,39 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Looks up the DNS names by which the servers of an ensemble find each other. A failure says something about the servers only if the daemon
- * uses the same DNS, so it counts only after a name of that ensemble has resolved. The JVM's cache would hide an outage for 30 seconds;
- * {@code daemon.options} shortens that to one. Thread-safe.
+ * Looks up the DNS names by which an ensemble's servers find each other. A failed lookup is meaningful only if the
+ * daemon uses the same DNS as the servers, so failures count only after one of the ensemble's names has resolved. The
+ * JVM's cache would hide an outage for 30 seconds; {@code daemon.options} shortens that to one second. Thread-safe.
  */
 public final class ServerNames {
     private static final Duration DEADLINE = Duration.ofSeconds(3);
-    /** A lookup of a name that is not published yet would put a negative answer in the caches that the peers use, too. */
+    /**
+     * Looking up a name before it is published would put a negative entry in the DNS caches that the peers also use.
+     */
     private static final Duration PUBLISHED_AFTER = Duration.ofSeconds(30);
 
     private static final int THREADS = 8;
-    private static final int MOST_WAITING = 10_000;
+    private static final int MAX_QUEUED = 10_000;
 
     private final Optional<Predicate<String>> resolver;
     private final Duration deadline;
     private final Clock clock;
     private final Set<String> resolvedOnce = ConcurrentHashMap.newKeySet();
     private final ThrottledLookup<Set<String>> recent;
-    /** A lookup cannot be interrupted, and takes as long as the resolver's timeouts for all search domains. */
+    /**
+     * Lookups run on separate threads: they cannot be interrupted, and may take the resolver's timeout for every search
+     * domain.
+     */
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
             THREADS,
             THREADS,
             1,
             TimeUnit.MINUTES,
-            new LinkedBlockingQueue<>(MOST_WAITING),
+            new LinkedBlockingQueue<>(MAX_QUEUED),
             ServerNames::thread,
             new ThreadPoolExecutor.DiscardOldestPolicy());
 
-    /** Creates lookups with the system's resolver, if the daemon runs in a pod; outside of a cluster there are none. */
+    /** Uses the system's resolver if the daemon runs in a pod. Outside a cluster, no names are looked up. */
     public ServerNames(Clock clock) {
         this(
                 Optional.ofNullable(System.getenv("KUBERNETES_SERVICE_HOST")).map(inPod -> ServerNames::resolves),
@@ -66,8 +71,8 @@ public final class ServerNames {
     }
 
     /**
-     * Returns the names of these pods that do not resolve in time. They are looked up for each fresh observation, which precedes an
-     * eviction, and now and then while a pod is not ready.
+     * Returns the names of the given pods that do not resolve in time. Names are looked up for every fresh observation,
+     * which precedes an eviction, and periodically while a pod is not ready.
      */
     public Set<String> unresolved(ObjectNames names, List<Pod> pods, ReadMode mode) {
         List<String> hosts = pods.stream()
@@ -99,7 +104,10 @@ public final class ServerNames {
                         && PodPhase.of(pod, clock.instant()).phase() == Phase.RUNNING);
     }
 
-    /** Nothing waits for this: a daemon that may not use DNS would wait in each cycle. */
+    /**
+     * Runs the first lookup in the background, because a daemon without DNS access would otherwise block in every
+     * cycle.
+     */
     private Optional<Set<String>> tryInBackground(String ensemble, String host) {
         threads.execute(() -> {
             if (resolver.orElseThrow().test(host)) {

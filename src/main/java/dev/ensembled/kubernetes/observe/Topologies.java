@@ -40,33 +40,37 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jboss.logging.Logger;
 
 /**
- * Adds to an observation where its servers can run. Nodes are listed and not watched: a watch would carry the status of every node all
- * the time, and they matter only while a rebalancing could help, a server cannot be scheduled, all are about to stop, or a restore needs their volumes. Without the permission to read them, or
- * while they cannot be read, the topology is unknown, and nothing else fails. Thread-safe.
+ * Adds to an observation the nodes on which its servers can run.
+ *
+ * <p>Nodes are listed rather than watched, because a watch would constantly carry every node's status. They matter only
+ * while rebalancing could help, a server cannot be scheduled, the ensemble is about to stop, or a restore needs its
+ * volumes. If the nodes cannot be read, for lack of permission or otherwise, the topology is unknown and nothing else
+ * fails. Thread-safe.
  */
 public final class Topologies {
     private static final Logger LOG = Logger.getLogger(Topologies.class);
-    private static final long PAGE = 100;
-    private static final Duration WHILE_NEEDED = Duration.ofSeconds(10);
-    private static final Duration PER_NODE = Duration.ofMillis(100);
-    private static final Duration WHILE_UNREADABLE = Duration.ofMinutes(1);
-    private static final Duration WHILE_CROWDED = Duration.ofMinutes(1);
-    private static final Duration OTHERWISE = Duration.ofMinutes(10);
+    private static final long PAGE_SIZE = 100;
+    private static final Duration ACTIVE_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration INTERVAL_PER_NODE = Duration.ofMillis(100);
+    private static final Duration RETRY_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration AWAITING_NODE_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration IDLE_INTERVAL = Duration.ofMinutes(10);
 
     private final KubernetesClient client;
     private final Clock clock;
     private final ReentrantLock listing = new ReentrantLock();
 
-    /** By the name of the volume. */
+    /** Keyed by PersistentVolume name. */
     private final PerEnsemble<Map<String, KnownVolume>> volumes;
 
     private volatile ClusterNodes latest = new ClusterNodes(Instant.EPOCH, List.of());
 
     /**
-     * What is kept of a volume.
+     * The retained fields of a PersistentVolume.
      *
-     * @param movable false for a hostPath, which is another directory on every node that its affinity allows
-     * @param lost a daemon that restarts forgets since when a node is missing, and so waits longer
+     * @param movable false for a hostPath volume, which is a different directory on each node that its affinity allows
+     * @param lost the volume's missing node; a restarted daemon forgets how long the node has been missing, and so
+     *     waits longer
      */
     private record KnownVolume(Optional<NodeSelector> affinity, boolean movable, Optional<LostNode> lost) {}
 
@@ -84,16 +88,16 @@ public final class Topologies {
         boolean onNewNode = observed.members().stream()
                 .flatMap(member -> member.instance().flatMap(Instance::location).stream())
                 .anyMatch(node -> latest.find(node).isEmpty());
-        Duration unneeded = Rebalancing.awaitsNode(observed.status()) ? WHILE_CROWDED : OTHERWISE;
-        ClusterNodes nodes =
-                recent(onNewNode || isNeeded(desired, withNodes(observed, live, latest)) ? WHILE_NEEDED : unneeded);
+        Duration idleInterval = Rebalancing.awaitsNode(observed.status()) ? AWAITING_NODE_INTERVAL : IDLE_INTERVAL;
+        ClusterNodes nodes = recent(
+                onNewNode || isNeeded(desired, withNodes(observed, live, latest)) ? ACTIVE_INTERVAL : idleInterval);
         Observed placed = withNodes(observed, live, nodes);
         if (!isNeeded(desired, placed)) {
             volumes.remove(names.id());
             return placed;
         }
         Observed cached = withVolumes(placed, names, live, nodes);
-        // Other disruptive steps do not depend on nodes, and must not wait for a list of them.
+        // Other disruptive steps do not depend on nodes, and must not wait for a node list.
         if (mode == ReadMode.FRESH
                 && (!cached.topology().lost().isEmpty() || Rebalancing.isDue(desired, cached, clock.instant()))) {
             ClusterNodes fresh = list();
@@ -189,7 +193,7 @@ public final class Topologies {
                 .isPresent();
     }
 
-    /** The node affinity of a volume does not change, so it is read once. */
+    /** A volume's node affinity is immutable, so it is read only once. */
     private Optional<KnownVolume> volume(
             ObjectNames names, PersistentVolumeClaim claim, boolean isUnused, ClusterNodes nodes) {
         return Optional.ofNullable(claim.getSpec().getVolumeName())
@@ -223,9 +227,13 @@ public final class Topologies {
         }
     }
 
-    /** While one thread lists the nodes of a large cluster, the others go on with the list that there is. */
+    /**
+     * Returns a recent snapshot. While one thread lists the nodes of a large cluster, the others use the previous
+     * snapshot.
+     */
     private ClusterNodes recent(Duration interval) {
-        Duration maxAge = latest.size() == 0 ? WHILE_UNREADABLE : interval.plus(PER_NODE.multipliedBy(latest.size()));
+        Duration maxAge =
+                latest.size() == 0 ? RETRY_INTERVAL : interval.plus(INTERVAL_PER_NODE.multipliedBy(latest.size()));
         boolean isFirst = latest.listed().equals(Instant.EPOCH);
         if (clock.instant().isBefore(latest.listed().plus(maxAge)) || (listing.isLocked() && !isFirst)) {
             return latest;
@@ -241,7 +249,10 @@ public final class Topologies {
         }
     }
 
-    /** Returns the nodes as they are now, or none. After a failure that may pass, the last list stays for cached observations. */
+    /**
+     * Lists the nodes, and returns an empty snapshot on failure. After a transient failure, cached observations keep
+     * using the last snapshot.
+     */
     private ClusterNodes list() {
         Instant now = clock.instant();
         listing.lock();
@@ -251,7 +262,7 @@ public final class Topologies {
             do {
                 NodeList page = client.nodes()
                         .list(new ListOptionsBuilder()
-                                .withLimit(PAGE)
+                                .withLimit(PAGE_SIZE)
                                 .withContinue(next)
                                 .build());
                 page.getItems().forEach(node -> entries.add(latest.next(node, now)));

@@ -22,20 +22,22 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Converts claims to volumes of members. */
+/** Converts PVCs to the members' volumes. */
 public final class Volumes {
-    /** A kubelet grows a mounted file system in its next sync; a resize that takes longer than this needs a new mount. */
-    private static final Duration GROWN_BY_THEN = Duration.ofMinutes(2);
+    /**
+     * The kubelet expands a mounted file system on its next sync. A resize that takes longer than this needs a remount.
+     */
+    private static final Duration ONLINE_RESIZE_TIMEOUT = Duration.ofMinutes(2);
 
-    /** Resize failures of the storage back end and of the node, as Kubernetes 1.34 reports them. */
+    /** The conditions with which Kubernetes 1.34 reports resize failures in the storage backend and on the node. */
     private static final Set<String> FAILURES = Set.of("ControllerResizeError", "NodeResizeError");
 
     private Volumes() {}
 
     /**
-     * Returns the volumes of an ensemble.
+     * Returns an ensemble's volumes.
      *
-     * @param templates the StatefulSet from whose claim templates future claims are made
+     * @param templates the StatefulSet whose claim templates future PVCs are created from
      */
     public static List<Volume> of(
             ObjectNames names, List<PersistentVolumeClaim> claims, Optional<StatefulSet> templates, Instant now) {
@@ -44,7 +46,7 @@ public final class Volumes {
                 .isEmpty();
         return claims.stream()
                 .flatMap(claim -> names.claim(claim.getMetadata().getName()).stream()
-                        // The claims of a transaction log that has left them are kept, and belong to no server
+                        // After the transaction log has moved away, its PVCs are kept but belong to no server.
                         .filter(place -> hasLog || !place.isOfLog())
                         .map(place -> volume(claim, place.template(), place.member(), now)
                                 .from(origin(claim, templates))))
@@ -52,7 +54,7 @@ public final class Volumes {
                 .toList();
     }
 
-    /** The size of a claim's volume in bytes; 0 while the claim is not bound. */
+    /** Returns the size of a PVC's volume in bytes; 0 while the PVC is unbound. */
     static long capacity(PersistentVolumeClaim claim) {
         return claim.getStatus() == null ? 0 : bytes(claim.getStatus().getCapacity());
     }
@@ -70,7 +72,7 @@ public final class Volumes {
         return Instant.parse(object.getMetadata().getCreationTimestamp());
     }
 
-    /** Whether no volume was made for a claim, nor is one wanted that a person has chosen, or the data of a snapshot. */
+    /** Whether a PVC is unbound, and asks for neither a preselected volume nor a data source such as a snapshot. */
     public static boolean isEmpty(PersistentVolumeClaim claim) {
         PersistentVolumeClaimSpec spec = claim.getSpec();
         return spec.getVolumeName() == null
@@ -79,7 +81,7 @@ public final class Volumes {
                 && spec.getDataSourceRef() == null;
     }
 
-    /** Returns the size that a claim requests, in bytes. */
+    /** Returns the size that a PVC requests, in bytes. */
     public static long requestedBytes(PersistentVolumeClaim claim) {
         return bytes(claim.getSpec().getResources().getRequests());
     }
@@ -93,10 +95,10 @@ public final class Volumes {
     private static Volume volume(PersistentVolumeClaim claim, String template, int member, Instant now) {
         PersistentVolumeClaimStatus status =
                 Objects.requireNonNullElseGet(claim.getStatus(), PersistentVolumeClaimStatus::new);
-        Optional<Instant> hadItsTime = conditions(status, Set.of("FileSystemResizePending"))
+        Optional<Instant> resizeOverdueSince = conditions(status, Set.of("FileSystemResizePending"))
                 .filter(condition -> condition.getLastTransitionTime() != null)
                 .map(condition ->
-                        Instant.parse(condition.getLastTransitionTime()).plus(GROWN_BY_THEN))
+                        Instant.parse(condition.getLastTransitionTime()).plus(ONLINE_RESIZE_TIMEOUT))
                 .filter(now::isAfter)
                 .findFirst();
         String failure = conditions(status, FAILURES)
@@ -108,7 +110,7 @@ public final class Volumes {
                 member,
                 requestedBytes(claim),
                 capacity(claim),
-                hadItsTime,
+                resizeOverdueSince,
                 failure,
                 Objects.requireNonNullElse(claim.getSpec().getStorageClassName(), ""),
                 Origin.PRESENT);

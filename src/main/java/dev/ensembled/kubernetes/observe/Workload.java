@@ -17,11 +17,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What runs the servers of an ensemble: its StatefulSet and their pods. The StatefulSet says with what servers start now; only while it does
- * not exist, because it is being created again or a person deleted it, the pods have to be asked.
+ * An ensemble's StatefulSet and its pods. The StatefulSet defines what a server would start with now. The pods are
+ * consulted only while it is missing, because it is being recreated or a user deleted it.
  *
- * @param pods are read when they are needed
- * @param claims of their volumes, which are read when they are needed
+ * @param pods read on demand
+ * @param claims the pods' PVCs, read on demand
  */
 public record Workload(
         Optional<StatefulSet> set, Supplier<List<Pod>> pods, Supplier<List<PersistentVolumeClaim>> claims) {
@@ -29,7 +29,7 @@ public record Workload(
         return new Workload(live.statefulSet(), live::pods, live::claims);
     }
 
-    /** Returns what servers have certificates for. */
+    /** Returns the uses for which the servers have certificates. */
     public Set<CertificateUse> certificates() {
         Stream<ObjectMeta> servers = set.map(
                         found -> Stream.of(found.getSpec().getTemplate().getMetadata()))
@@ -45,7 +45,7 @@ public record Workload(
                 .toList();
     }
 
-    /** Returns the fingerprint of the users that the servers have; empty if they have none. */
+    /** Returns the fingerprint of the servers' users; empty if they have none. */
     public Optional<String> users() {
         return set.map(found -> found.getSpec().getTemplate().getMetadata().getAnnotations())
                 .flatMap(annotations -> SaslUsers.fingerprint(Aspects.of(annotations)));

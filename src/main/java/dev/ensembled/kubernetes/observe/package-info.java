@@ -1,2 +1,2 @@
-/** From the objects of an ensemble to the observation that the reconciler decides on. */
+/** Turns an ensemble's Kubernetes objects into the observation that the reconciler decides on. */
 package dev.ensembled.kubernetes.observe;

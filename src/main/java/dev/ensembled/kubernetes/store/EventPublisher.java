@@ -23,13 +23,14 @@ import java.util.Map;
 import org.jboss.logging.Logger;
 
 /**
- * Publishes Kubernetes Events of the resource. An event that repeats within the hour for which Kubernetes keeps Events is
- * counted in the first one. Thread-safe; an Event that cannot be written is logged and lost.
+ * Publishes Kubernetes Events for an ensemble's resource. An event that repeats within the hour for which Kubernetes
+ * keeps Events increments the count of the first one. An Event that cannot be written is logged and dropped.
+ * Thread-safe.
  */
 final class EventPublisher {
     private static final Logger LOG = Logger.getLogger(EventPublisher.class);
-    private static final Duration KEPT = Duration.ofMinutes(50);
-    private static final int REMEMBERED = 1000;
+    private static final Duration RETENTION = Duration.ofMinutes(50);
+    private static final int MAX_TRACKED = 1000;
     private static final String COMPONENT = "ensembled";
 
     private final KubernetesClient client;
@@ -58,7 +59,7 @@ final class EventPublisher {
     void publish(EnsembleId id, EnsembleEvent event) {
         recent.add(id, new RecentEvents.Published(clock.instant(), event));
         try {
-            resources.get(id).ifPresent(about -> write(id, about, event));
+            resources.get(id).ifPresent(resource -> write(id, resource, event));
         } catch (KubernetesClientException e) {
             LogEntry.of("cannot publish the event")
                     .with(LogKey.ENSEMBLE, id)
@@ -68,29 +69,32 @@ final class EventPublisher {
         }
     }
 
-    /** Waits for the API server without a lock: an event that takes long must not delay other ensembles. */
-    private void write(EnsembleId id, GenericKubernetesResource about, EnsembleEvent event) {
-        Key key = new Key(about.getMetadata().getUid(), event);
+    /** Calls the API server without holding a lock, so that a slow write does not delay other ensembles. */
+    private void write(EnsembleId id, GenericKubernetesResource resource, EnsembleEvent event) {
+        Key key = new Key(resource.getMetadata().getUid(), event);
         Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
         Counted before = take(key, now);
-        remember(key, before == null ? create(id, about, event, now) : repeat(id, before, now));
+        remember(key, before == null ? create(id, resource, event, now) : repeat(id, before, now));
     }
 
-    /** Returns the Event that is to be counted up. If that fails, because it was deleted for example, the next one is a new Event. */
+    /**
+     * Removes and returns the Event to increment. If the increment fails, for example because the Event was deleted,
+     * the next occurrence creates a new Event.
+     */
     private synchronized Counted take(Key key, Instant now) {
-        counted.values().removeIf(event -> event.first().isBefore(now.minus(KEPT)));
+        counted.values().removeIf(event -> event.first().isBefore(now.minus(RETENTION)));
         return counted.remove(key);
     }
 
     private synchronized void remember(Key key, Counted event) {
         counted.put(key, event);
         counted.keySet().stream()
-                .limit(Math.max(0, counted.size() - REMEMBERED))
+                .limit(Math.max(0, counted.size() - MAX_TRACKED))
                 .toList()
                 .forEach(counted::remove);
     }
 
-    private Counted create(EnsembleId id, GenericKubernetesResource about, EnsembleEvent event, Instant now) {
+    private Counted create(EnsembleId id, GenericKubernetesResource resource, EnsembleEvent event, Instant now) {
         Event created = client.v1()
                 .events()
                 .inNamespace(id.namespace())
@@ -100,12 +104,12 @@ final class EventPublisher {
                         .withGenerateName(id.name() + ".")
                         .endMetadata()
                         .withNewInvolvedObject()
-                        // "kubectl events --for" finds only Events of the version that it prefers.
+                        // "kubectl events --for" finds only Events that refer to the preferred API version.
                         .withApiVersion(ZooKeeperEnsemble.API_VERSION)
-                        .withKind(about.getKind())
+                        .withKind(resource.getKind())
                         .withNamespace(id.namespace())
                         .withName(id.name())
-                        .withUid(about.getMetadata().getUid())
+                        .withUid(resource.getMetadata().getUid())
                         .endInvolvedObject()
                         .withType(event.warning() ? "Warning" : "Normal")
                         .withReason(event.reason())

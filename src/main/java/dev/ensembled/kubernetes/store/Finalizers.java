@@ -37,13 +37,16 @@ final class Finalizers {
     private final Set<String> namespaces;
     /** The resources that had the finalizer when they were last observed. */
     private final Set<EnsembleId> finalized = new HashSet<>();
-    /** The namespaces whose RoleBinding may have to change; at first all, since the previous daemon may have stopped halfway. */
+    /**
+     * The namespaces whose RoleBinding may need an update. Initially all, because the previous daemon may have stopped
+     * halfway.
+     */
     private final Set<String> unchecked;
 
     /**
-     * Creates an instance that has checked no RoleBinding yet.
+     * Creates an instance that has not checked any RoleBinding yet.
      *
-     * @param namespaces those in which the daemon has a Role; empty if its permissions are cluster-wide
+     * @param namespaces the namespaces in which the daemon has a Role; empty if its permissions are cluster-wide
      */
     Finalizers(KubernetesClient client, Resources resources, Set<String> namespaces) {
         this.client = client;
@@ -64,7 +67,7 @@ final class Finalizers {
         String namespace = resource.getMetadata().getNamespace();
         if (namespaces.contains(namespace)) {
             unchecked.add(namespace);
-            binding(namespace).ifPresent(binding -> set(binding, true));
+            binding(namespace).ifPresent(binding -> setFinalizer(binding, true));
         }
         Map<String, Object> patch = new TreeMap<>(metadata);
         if (!isTerminating(namespace)) {
@@ -108,7 +111,7 @@ final class Finalizers {
                 return !inUse;
             }
             boolean cacheLags = !inUse && isOn(binding.get()) && isOnAnyResource(namespace);
-            return !cacheLags && set(binding.get(), inUse);
+            return !cacheLags && setFinalizer(binding.get(), inUse);
         } catch (RuntimeException e) {
             LogEntry.of("cannot update the RoleBinding, retrying")
                     .with(LogKey.NAME, namespace + "/" + BINDING)
@@ -139,8 +142,11 @@ final class Finalizers {
                 .get());
     }
 
-    /** Returns false if the API server rejects the change. A policy against it must not block the removal of ensembles. */
-    private boolean set(RoleBinding binding, boolean present) {
+    /**
+     * Adds or removes the RoleBinding's finalizer. Returns false instead of failing if the API server rejects the
+     * change, because a policy against it must not block the removal of ensembles.
+     */
+    private boolean setFinalizer(RoleBinding binding, boolean present) {
         if (isOn(binding) == present) {
             return true;
         }

@@ -19,14 +19,14 @@ import java.util.Optional;
 import org.jboss.logging.Logger;
 
 /**
- * The rollout histories as ConfigMaps. They have the labels of the ensemble's other objects, so that the teardown of the
- * ensemble deletes them, and belong to no manifest, so that they are never drift. Reads from the API server, without a
- * cache. A ConfigMap of that name that is not ours is left alone.
+ * Stores rollout histories in ConfigMaps. They have the same labels as the ensemble's other objects, so that a teardown
+ * deletes them, but are not part of the manifests, so that they never count as drift. Reads bypass the cache. A foreign
+ * ConfigMap with the same name is left alone.
  *
  * <p>Every call may throw {@link KubernetesClientException}. Thread-safe.
  *
- * <p>Events would expire, the status goes to every watcher and is lost with the resource, and another kind would need a CRD. An
- * unreadable history is replaced, so a downgrade to an older format loses it.
+ * <p>The alternatives fit worse: Events expire, the status goes to every watcher and is lost with the resource, and a
+ * new kind would need a CRD. An unreadable history is replaced, so a downgrade to an older format loses it.
  */
 record HistoryMaps(KubernetesClient client) {
     private static final Logger LOG = Logger.getLogger(HistoryMaps.class);

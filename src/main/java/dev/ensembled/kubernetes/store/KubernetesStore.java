@@ -38,8 +38,8 @@ import java.util.stream.Collectors;
 import org.jboss.logging.Logger;
 
 /**
- * Stores the accepted specs as custom resources. Resources that break our rules, where the cluster cannot refuse that, are
- * left out, and {@link Lifecycle} reports the reason in their status. Thread-safe.
+ * Stores the accepted specs as custom resources. An invalid resource that the cluster could not reject is left out, and
+ * {@link Lifecycle} reports the reason in its status. Thread-safe.
  */
 public final class KubernetesStore implements EnsembleStore {
     private static final Logger LOG = Logger.getLogger(KubernetesStore.class);
@@ -54,7 +54,9 @@ public final class KubernetesStore implements EnsembleStore {
     private final HistoryMaps histories;
     private final PerEnsemble<Pruned> pruned;
 
-    /** A status as it was written, and what the API server kept of it: the CRD of an earlier version drops the fields that it lacks. */
+    /**
+     * A status as it was written and as the API server stored it. An older CRD prunes the fields that it does not know.
+     */
     private record Pruned(JsonNode written, JsonNode kept) {}
 
     public KubernetesStore(KubernetesClient client, ClusterCache cache, Policy policy, Mirror mirror, Clock clock) {
@@ -69,7 +71,7 @@ public final class KubernetesStore implements EnsembleStore {
         this.pruned = inMemory.perEnsemble();
     }
 
-    /** Returns what this store has read, so that {@link Lifecycle} need not read the specs a second time. */
+    /** Returns the parsed resources, so that {@link Lifecycle} need not parse the specs again. */
     LatestReadings readings() {
         return readings;
     }
@@ -79,8 +81,8 @@ public final class KubernetesStore implements EnsembleStore {
     }
 
     /**
-     * Reads from now on no resource that is older than at this moment, whatever the cache has: another replica may just have
-     * written it.
+     * Ensures that later reads are at least as recent as this call, even if the cache is behind: a different replica
+     * may just have written a resource.
      *
      * @throws RetryLaterException if the API server cannot be reached
      */
@@ -183,7 +185,9 @@ public final class KubernetesStore implements EnsembleStore {
         changes(ResourceChanges.Basis.ANY).remove(id, source);
     }
 
-    /** The API server validates the resource as for an apply, and calls the admission webhooks that support a dry run. */
+    /**
+     * Dry-runs an apply: the API server validates the resource, and calls the admission webhooks that support dry runs.
+     */
     @Override
     public Optional<String> refusal(EnsembleId id, EnsembleSpec spec) {
         ZooKeeperEnsemble resource = new ZooKeeperEnsemble();
@@ -192,11 +196,11 @@ public final class KubernetesStore implements EnsembleStore {
                 .withName(id.name())
                 .build());
         resource.setSpec(spec);
-        GenericKubernetesResource wanted = new ResourceForm(client.getKubernetesSerialization())
+        GenericKubernetesResource desired = new ResourceForm(client.getKubernetesSerialization())
                 .of(resource, new SourceStatus("", "", "", null), reader.digest(spec));
         return ApiFailure.calling("try to accept " + id, () -> {
             try {
-                resources.tryApply(wanted);
+                resources.tryApply(desired);
                 return Optional.empty();
             } catch (KubernetesClientException e) {
                 ApiFailure failure = new ApiFailure(e);
@@ -210,21 +214,21 @@ public final class KubernetesStore implements EnsembleStore {
 
     @Override
     public void writeStatus(EnsembleId id, EnsembleStatus before, EnsembleStatus status) {
-        JsonNode wanted = CanonicalJson.tree(status);
+        JsonNode desired = CanonicalJson.tree(status);
         ApiFailure.calling("write the status of " + id, () -> {
             resources.change(id, stored -> {
-                GenericKubernetesResource read = stored.filter(found -> has(found, before))
+                GenericKubernetesResource read = stored.filter(found -> hasStatus(found, before))
                         .orElseThrow(() -> new ChangedMeanwhileException(
                                 "the status of " + id
                                         + (stored.isPresent() ? " was changed" : " does not exist any more")
                                         + "; expected the status that this cycle is based on",
                                 null));
-                if (!hasSameText(wanted, statusOf(read)) && !isPrunedFrom(read, wanted)) {
-                    JsonNode kept = statusOf(resources.replaceStatus(read, (ObjectNode) wanted));
-                    if (hasSameText(wanted, kept)) {
+                if (!hasSameText(desired, statusOf(read)) && !isPrunedFrom(read, desired)) {
+                    JsonNode kept = statusOf(resources.replaceStatus(read, (ObjectNode) desired));
+                    if (hasSameText(desired, kept)) {
                         pruned.remove(id);
                     } else {
-                        pruned.put(id, new Pruned(wanted, kept));
+                        pruned.put(id, new Pruned(desired, kept));
                     }
                 }
             });
@@ -232,9 +236,12 @@ public final class KubernetesStore implements EnsembleStore {
         });
     }
 
-    /** As trees they would always differ: a generation is written as a long, and read back as an int. */
-    private static boolean hasSameText(JsonNode one, JsonNode other) {
-        return one.toString().equals(other.toString());
+    /**
+     * Compares as text, because the trees would always differ: a generation is written as a long and read back as an
+     * int.
+     */
+    private static boolean hasSameText(JsonNode first, JsonNode second) {
+        return first.toString().equals(second.toString());
     }
 
     private static JsonNode statusOf(GenericKubernetesResource resource) {
@@ -256,7 +263,7 @@ public final class KubernetesStore implements EnsembleStore {
         return last != null && last.written().equals(status) && last.kept().equals(statusOf(stored));
     }
 
-    private boolean has(GenericKubernetesResource stored, EnsembleStatus status) {
+    private boolean hasStatus(GenericKubernetesResource stored, EnsembleStatus status) {
         JsonNode tree = CanonicalJson.tree(status);
         return isPrunedFrom(stored, tree)
                 || readings.valid(stored)
@@ -281,7 +288,7 @@ public final class KubernetesStore implements EnsembleStore {
         return events.recent();
     }
 
-    /** The history of a resource that is being deleted is not written: its teardown may have deleted it already. */
+    /** Skips a resource that is being deleted, because its teardown may already have deleted the history. */
     @Override
     public void writeHistory(EnsembleId id, History before, History history) {
         try {

@@ -12,8 +12,8 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.util.Optional;
 
 /**
- * Keeps what {@link ResourceReader} read from the latest version of each resource. Each cycle, each resync and each change of a status
- * needs it, and to parse a spec costs more than the rest of a cycle in which nothing happens. Thread-safe.
+ * Caches what {@link ResourceReader} parsed from the latest version of each resource. Every cycle, resync and status
+ * change needs the result, and parsing a spec costs more than the rest of an idle cycle. Thread-safe.
  */
 final class LatestReadings {
     private final ResourceReader reader;
@@ -29,27 +29,27 @@ final class LatestReadings {
             return uid.equals(resource.getUid()) && generation.equals(resource.getGeneration());
         }
 
-        boolean isOf(ObjectMeta resource) {
+        boolean isSameVersionAs(ObjectMeta resource) {
             return hasSpecOf(resource) && version.equals(resource.getResourceVersion());
         }
     }
 
-    /** Returns what a stored resource means. */
+    /** Returns the parsed form of a stored resource. */
     Reading read(GenericKubernetesResource resource) {
         return latest(resource).reading();
     }
 
-    /** Returns the ensemble of a stored resource; empty if the resource breaks our rules. */
+    /** Returns a stored resource's ensemble; empty if the resource is invalid. */
     Optional<StoredEnsemble> valid(GenericKubernetesResource resource) {
         return read(resource) instanceof Valid valid ? Optional.of(valid.accepted()) : Optional.empty();
     }
 
-    /** Returns the ensemble of a stored resource that breaks no other rule than the policy of the installation. */
+    /** Returns a stored resource's ensemble if the resource violates only the installation's policy. */
     Optional<StoredEnsemble> disallowed(GenericKubernetesResource resource) {
         return read(resource) instanceof ResourceReader.Invalid invalid ? invalid.disallowed() : Optional.empty();
     }
 
-    /** Returns a digest of what the spec of a stored resource means; an empty text if it breaks our rules. */
+    /** Returns the digest of a stored resource's parsed spec; an empty string if the spec is invalid. */
     String digest(GenericKubernetesResource resource) {
         Spec spec = latest(resource).spec();
         return spec.violations().isEmpty() ? spec.digest() : "";
@@ -66,11 +66,11 @@ final class LatestReadings {
 
     private Latest latest(GenericKubernetesResource resource) {
         ObjectMeta metadata = resource.getMetadata();
-        return latest.compute(ResourceReader.id(resource), (id, known) -> {
-            if (known != null && known.isOf(metadata)) {
-                return known;
+        return latest.compute(ResourceReader.id(resource), (id, cached) -> {
+            if (cached != null && cached.isSameVersionAs(metadata)) {
+                return cached;
             }
-            Spec spec = known != null && known.hasSpecOf(metadata) ? known.spec() : reader.spec(resource);
+            Spec spec = cached != null && cached.hasSpecOf(metadata) ? cached.spec() : reader.spec(resource);
             return new Latest(
                     metadata.getUid(),
                     metadata.getGeneration(),

@@ -32,21 +32,22 @@ import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
 /**
- * Handles what the resources need in addition to the rollout of their specs. For each resource that changes, on a single
- * separate thread:
+ * Handles deletion, finalizers and invalid specs, which are outside the rollout. Each changed resource is processed on
+ * a single dedicated thread:
  *
  * <ol>
- *   <li>it is being deleted: tear its ensemble down if that is wanted, then remove the finalizer;
- *   <li>it breaks our rules: report that in its status, and do nothing else;
- *   <li>otherwise: keep a finalizer exactly while deleting the resource would {@linkplain Teardown#wanted tear its ensemble down}.
+ *   <li>If it is being deleted, tear down its ensemble if required, then remove the finalizer.
+ *   <li>If it is invalid, report that in its status and do nothing else.
+ *   <li>Otherwise, keep the finalizer on it if and only if deleting it would {@linkplain Teardown#wanted tear down its
+ *       ensemble}.
  * </ol>
  */
 public final class Lifecycle implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(Lifecycle.class);
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final int AGAIN_SECONDS = 2;
-    private static final int BLOCKED_AGAIN_SECONDS = 10;
-    private static final int BINDINGS_AGAIN_SECONDS = 30;
+    private static final int RETRY_SECONDS = 2;
+    private static final int BLOCKED_RETRY_SECONDS = 10;
+    private static final int BINDINGS_INTERVAL_SECONDS = 30;
 
     private final Resources resources;
     private final KubernetesStore store;
@@ -56,7 +57,7 @@ public final class Lifecycle implements AutoCloseable {
     private final Finalizers finalizers;
     private final boolean git;
     private volatile boolean started;
-    private final Set<EnsembleId> waiting = ConcurrentHashMap.newKeySet();
+    private final Set<EnsembleId> queued = ConcurrentHashMap.newKeySet();
     private final Map<EnsembleId, String> failures = new ConcurrentHashMap<>();
     private final ScheduledExecutorService worker = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "resource-lifecycle");
@@ -67,7 +68,7 @@ public final class Lifecycle implements AutoCloseable {
     /**
      * Creates an instance that does nothing until it is started.
      *
-     * @param git whether ensembled has a Git source, which restores what was deleted by hand
+     * @param git whether ensembled has a Git source, which restores manually deleted resources
      */
     public Lifecycle(KubernetesClient client, ClusterCache cache, KubernetesStore store, boolean git, Clock clock) {
         this.resources = new Resources(client, cache.resources());
@@ -79,17 +80,17 @@ public final class Lifecycle implements AutoCloseable {
         this.git = git;
         cache.addListener(id -> {
             if (started) {
-                later(id, 0);
+                enqueue(id, 0);
             }
         });
     }
 
-    /** Begins with all resources, and continues with each that changes. */
+    /** Processes all resources once, and then each resource that changes. */
     public void start() {
         started = true;
-        resources.ids().forEach(id -> later(id, 0));
-        var unused =
-                worker.scheduleWithFixedDelay(finalizers::updateBindings, 0, BINDINGS_AGAIN_SECONDS, TimeUnit.SECONDS);
+        resources.ids().forEach(id -> enqueue(id, 0));
+        var unused = worker.scheduleWithFixedDelay(
+                finalizers::updateBindings, 0, BINDINGS_INTERVAL_SECONDS, TimeUnit.SECONDS);
     }
 
     @Override
@@ -97,19 +98,19 @@ public final class Lifecycle implements AutoCloseable {
         worker.shutdownNow();
     }
 
-    static boolean saysDelete(GenericKubernetesResource resource) {
+    static boolean deletesEnsemble(GenericKubernetesResource resource) {
         return "Delete".equals(spec(resource).path("deletionPolicy").asText());
     }
 
-    static boolean saysDeleteVolumes(GenericKubernetesResource resource) {
+    static boolean deletesVolumes(GenericKubernetesResource resource) {
         return "Delete"
                 .equals(spec(resource).path("storage").path("deletionPolicy").asText());
     }
 
     /**
-     * Returns the names that the objects of an ensemble may have. An adopted ensemble has two sets: the names of its former layout,
-     * and for objects that its former owner did not have, such as the history, the usual ones. The spec may break our rules, so only
-     * the layout is read from it.
+     * Returns the names that an ensemble's objects may have. An adopted ensemble has two sets: the names from its
+     * previous layout, and the usual names for objects that its previous owner did not have, such as the history. The
+     * spec may be invalid, so only the layout is read from it.
      */
     private static Stream<ObjectNames> names(EnsembleId id, GenericKubernetesResource resource) {
         JsonNode adopt = spec(resource).path("adopt");
@@ -126,10 +127,10 @@ public final class Lifecycle implements AutoCloseable {
         return tree.path("spec");
     }
 
-    private void later(EnsembleId id, int seconds) {
-        if (waiting.add(id)) {
+    private void enqueue(EnsembleId id, int seconds) {
+        if (queued.add(id)) {
             try {
-                // The task handles its own failures: there is nothing to wait for.
+                // The task handles its own failures, so the future can be ignored.
                 var unused = worker.schedule(() -> process(id), seconds, TimeUnit.SECONDS);
             } catch (RejectedExecutionException e) {
                 LogEntry.of("already closed").with(LogKey.ENSEMBLE, id).debug(LOG);
@@ -138,60 +139,63 @@ public final class Lifecycle implements AutoCloseable {
     }
 
     private void process(EnsembleId id) {
-        waiting.remove(id);
+        queued.remove(id);
         try {
             Optional<GenericKubernetesResource> resource = resources.get(id);
             finalizers.observe(id, resource.filter(Finalizers::isOn).isPresent());
             if (resource.isPresent() && !process(id, resource.get())) {
-                later(id, AGAIN_SECONDS);
+                enqueue(id, RETRY_SECONDS);
             }
             failures.remove(id);
         } catch (RetryLaterException e) {
-            again(id, e.getMessage(), e instanceof ChangedMeanwhileException);
+            retry(id, e.getMessage(), e instanceof ChangedMeanwhileException);
         } catch (KubernetesClientException e) {
             ApiFailure failure = new ApiFailure(e);
-            again(id, failure.explained(), failure.isConflict() || failure.notFound());
+            retry(id, failure.explained(), failure.isConflict() || failure.notFound());
         } catch (RuntimeException | Error e) {
-            // This thread serves all ensembles: a failure of one of them must not end it.
+            // This thread serves all ensembles, so a failure in one of them must not terminate it.
             if (!e.toString().equals(failures.put(id, e.toString()))) {
                 LogEntry.of("processing the resource failed")
                         .with(LogKey.ENSEMBLE, id)
                         .log(LOG, Logger.Level.ERROR, e);
             }
-            later(id, BLOCKED_AGAIN_SECONDS);
+            enqueue(id, BLOCKED_RETRY_SECONDS);
         }
     }
 
-    /** Logs the same failure once. That the resource changed since it was read is none. */
-    private void again(EnsembleId id, String reason, boolean outdated) {
+    /** Schedules a retry, and warns once for each distinct failure. A conflict is not a failure. */
+    private void retry(EnsembleId id, String reason, boolean outdated) {
         boolean known = outdated || reason.equals(failures.put(id, reason));
         LogEntry.of("processing the resource failed, retrying")
                 .with(LogKey.ENSEMBLE, id)
                 .with(LogKey.REASON, reason)
                 .log(LOG, known ? Logger.Level.DEBUG : Logger.Level.WARN, null);
-        later(id, AGAIN_SECONDS);
+        enqueue(id, RETRY_SECONDS);
     }
 
-    /** Handles one resource once; returns false if it must be handled again. */
+    /** Processes a resource; returns false if it must be processed again. */
     private boolean process(EnsembleId id, GenericKubernetesResource resource) {
-        boolean held = Finalizers.isOn(resource);
+        boolean hasFinalizer = Finalizers.isOn(resource);
         if (!KubernetesStore.remains(resource)) {
-            return !held || remove(id, resource);
+            return !hasFinalizer || remove(id, resource);
         }
         if (readings.read(resource) instanceof ResourceReader.Invalid invalid) {
-            // Otherwise the cycles, which still repair the ensemble, report it.
+            // If only the policy is violated, cycles still repair the ensemble and report the violation themselves.
             if (invalid.disallowed().isEmpty()) {
                 reports.invalid(resource, invalid.reason());
             }
-        } else if (held && !Teardown.wanted(resource, git)) {
+        } else if (hasFinalizer && !Teardown.wanted(resource, git)) {
             finalizers.remove(resource);
-        } else if (!held && Teardown.wanted(resource, git)) {
+        } else if (!hasFinalizer && Teardown.wanted(resource, git)) {
             finalizers.add(resource, Map.of());
         }
         return true;
     }
 
-    /** Returns false if the removal must go on later; if the API server refuses it, the resource says so while it is left. */
+    /**
+     * Returns false if the removal must continue later. If the API server rejects the removal, the resource's status
+     * reports that.
+     */
     private boolean remove(EnsembleId id, GenericKubernetesResource resource) {
         try {
             return ApiFailure.calling("remove " + id, () -> {
@@ -199,28 +203,28 @@ public final class Lifecycle implements AutoCloseable {
                 boolean done = !Teardown.wanted(resource, git)
                         || finalizers.isTerminating(id.namespace())
                         || names(id, resource)
-                                .allMatch(
-                                        names -> teardown.proceed(names, resource, () -> isStillWanted(id, resource)));
+                                .allMatch(names ->
+                                        teardown.proceed(names, resource, () -> isTeardownStillDue(id, resource)));
                 if (done) {
                     finalizers.remove(resource);
                 }
                 return done;
             });
         } catch (PlatformRejectionException e) {
-            later(id, BLOCKED_AGAIN_SECONDS);
+            enqueue(id, BLOCKED_RETRY_SECONDS);
             store.publish(id, new EnsembleEvent(true, "TeardownBlocked", e.getMessage()));
             reports.refused(resource, e);
             return false;
         }
     }
 
-    private boolean isStillWanted(EnsembleId id, GenericKubernetesResource resource) {
+    private boolean isTeardownStillDue(EnsembleId id, GenericKubernetesResource resource) {
         return resources
                 .fresh(id)
                 .filter(now ->
                         now.getMetadata().getUid().equals(resource.getMetadata().getUid()))
                 .filter(Finalizers::isOn)
-                // A revert may have defined the ensemble again
+                // A revert may have defined the ensemble again.
                 .filter(now -> Teardown.wanted(now, git))
                 .filter(now -> now.getMetadata()
                         .getGeneration()

@@ -11,21 +11,25 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The requests that people make by annotations of a resource. An annotation that came from a file in Git is no request: the file parser
- * refuses these names, but earlier versions of ensembled applied them, and a commit must not approve its own restarts.
+ * Reads the requests that users make by annotating a resource. An annotation that came from a file in Git is not a
+ * request, because a commit must not approve its own restarts. The file parser rejects these annotations, but earlier
+ * versions of ensembled applied them.
  */
 final class RequestAnnotations {
     private RequestAnnotations() {}
 
     static Requests of(ObjectMeta metadata) {
-        Map<String, String> annotations = withoutThoseOfFiles(metadata);
+        Map<String, String> annotations = withoutGitAnnotations(metadata);
         return Requests.named(name -> Optional.ofNullable(annotations.get("ensembled.dev/" + name))
                 .map(String::strip)
                 .filter(text -> !text.isEmpty()));
     }
 
-    /** An annotation that another client changed later belongs to the field manager of that client. */
-    private static Map<String, String> withoutThoseOfFiles(ObjectMeta metadata) {
+    /**
+     * Drops the annotations that the Git source applied. One that a different client changed later belongs to that
+     * client's field manager, and is kept.
+     */
+    private static Map<String, String> withoutGitAnnotations(ObjectMeta metadata) {
         Map<String, String> annotations =
                 new TreeMap<>(Objects.requireNonNullElse(metadata.getAnnotations(), Map.of()));
         Objects.requireNonNullElse(metadata.getManagedFields(), List.<ManagedFieldsEntry>of()).stream()

@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The changes that a Git source makes to resources. Each reads the resource, requires that it is the one on which the change
- * was decided, and writes with what was read as its precondition. Thread-safe.
+ * The changes that a Git source makes to resources. Each change reads the resource, checks that it is still the one
+ * that the change was decided on, and writes with the read version as a precondition. Thread-safe.
  */
 record ResourceChanges(
         Resources resources,
@@ -31,7 +31,7 @@ record ResourceChanges(
         Basis basis)
         implements SourceChanges {
 
-    /** What a change was decided on, which may be different by the time at which the change is made. */
+    /** The state that a change was decided on, which may be outdated by the time the change is made. */
     interface Basis {
         /** The change does not depend on what is stored. */
         Basis ANY = (id, now) -> true;
@@ -39,7 +39,7 @@ record ResourceChanges(
         /**
          * Whether a change may still be made.
          *
-         * @param now what is stored; empty if it is absent, invalid or being deleted
+         * @param now the stored ensemble; empty if it is absent, invalid or being deleted
          */
         boolean holds(EnsembleId id, Optional<StoredEnsemble> now);
     }
@@ -48,13 +48,13 @@ record ResourceChanges(
     public void accept(ZooKeeperEnsemble resource, SourceStatus source) {
         String digest = reader.digest(resource.getSpec());
         change("accept", resource.id(), stored -> {
-            GenericKubernetesResource wanted = form.of(resource, source, digest);
-            if (stored.filter(found -> same(wanted, digest, found)).isEmpty()) {
-                GenericKubernetesResource applied = apply(stored, wanted);
-                // Applying leaves in place what another client has added; the file in Git is the whole spec.
+            GenericKubernetesResource desired = form.of(resource, source, digest);
+            if (stored.filter(found -> isUpToDate(desired, digest, found)).isEmpty()) {
+                GenericKubernetesResource applied = apply(stored, desired);
+                // An apply keeps the fields that other clients have added, but the file in Git defines the whole spec.
                 if (!digest.equals(readings.digest(applied))) {
                     resources.replaceSpec(
-                            applied, wanted.getAdditionalProperties().get("spec"));
+                            applied, desired.getAdditionalProperties().get("spec"));
                 }
             }
         });
@@ -62,34 +62,34 @@ record ResourceChanges(
 
     @Override
     public void mark(EnsembleId id, SourceStatus source) {
-        Map<String, String> wanted = SourceAnnotations.of(source);
+        Map<String, String> desired = SourceAnnotations.of(source);
         change("mark", id, stored -> stored.filter(
-                        found -> !annotations(found).entrySet().containsAll(wanted.entrySet()))
+                        found -> !annotations(found).entrySet().containsAll(desired.entrySet()))
                 .ifPresent(found -> {
                     // Deleting an orphaned resource tears its ensemble down, so the finalizer must not lag behind the
                     // status.
-                    if (SourceState.isReleased(source) && Lifecycle.saysDelete(found)) {
-                        finalizers.add(found, Map.of("annotations", wanted));
+                    if (SourceState.isReleased(source) && Lifecycle.deletesEnsemble(found)) {
+                        finalizers.add(found, Map.of("annotations", desired));
                     } else {
-                        resources.patchMetadata(found, Map.of("annotations", wanted));
+                        resources.patchMetadata(found, Map.of("annotations", desired));
                     }
                 }));
     }
 
     @Override
     public void remove(EnsembleId id, SourceStatus source) {
-        Map<String, String> wanted = SourceAnnotations.of(source);
+        Map<String, String> desired = SourceAnnotations.of(source);
         change(
                 "remove",
                 id,
                 stored -> stored.ifPresent(
-                        // The finalizer keeps the resource until its objects are gone, even if the daemon ends in
+                        // The finalizer keeps the resource until its objects are gone, even if the daemon exits in
                         // between.
-                        found -> resources.delete(finalizers.add(found, Map.of("annotations", wanted)))));
+                        found -> resources.delete(finalizers.add(found, Map.of("annotations", desired)))));
     }
 
-    private void change(String doing, EnsembleId id, Consumer<Optional<GenericKubernetesResource>> change) {
-        ApiFailure.calling(doing + " " + id, () -> {
+    private void change(String action, EnsembleId id, Consumer<Optional<GenericKubernetesResource>> change) {
+        ApiFailure.calling(action + " " + id, () -> {
             resources.change(id, stored -> {
                 requireBasis(id, stored);
                 change.accept(stored);
@@ -114,9 +114,9 @@ record ResourceChanges(
     }
 
     private GenericKubernetesResource apply(
-            Optional<GenericKubernetesResource> stored, GenericKubernetesResource wanted) {
+            Optional<GenericKubernetesResource> stored, GenericKubernetesResource desired) {
         try {
-            return resources.apply(stored, wanted);
+            return resources.apply(stored, desired);
         } catch (KubernetesClientException e) {
             ApiFailure failure = new ApiFailure(e);
             if (failure.refusedContent()) {
@@ -126,9 +126,9 @@ record ResourceChanges(
         }
     }
 
-    private boolean same(GenericKubernetesResource wanted, String digest, GenericKubernetesResource stored) {
+    private boolean isUpToDate(GenericKubernetesResource desired, String digest, GenericKubernetesResource stored) {
         return digest.equals(readings.digest(stored))
-                && Drift.between(CanonicalJson.tree(wanted.getMetadata()), CanonicalJson.tree(stored.getMetadata()))
+                && Drift.between(CanonicalJson.tree(desired.getMetadata()), CanonicalJson.tree(stored.getMetadata()))
                         .isEmpty();
     }
 

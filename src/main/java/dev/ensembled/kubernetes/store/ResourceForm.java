@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** The form in which an accepted spec is applied: with its source as annotations. */
+/** Builds the resource that is applied for an accepted spec, with its source recorded in annotations. */
 record ResourceForm(KubernetesSerialization serialization) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -27,20 +27,20 @@ record ResourceForm(KubernetesSerialization serialization) {
         annotations.putAll(SourceAnnotations.of(source));
         annotations.put(SourceAnnotations.SPEC_DIGEST, digest);
         annotations.put(SourceAnnotations.METADATA_DIGEST, digestOfMetadata(resource));
-        GenericKubernetesResource wanted = new GenericKubernetesResource();
-        wanted.setApiVersion(ClusterCache.RESOURCE.getGroup() + "/" + ClusterCache.RESOURCE.getVersion());
-        wanted.setKind(resource.getKind());
-        wanted.setMetadata(new ObjectMetaBuilder()
+        GenericKubernetesResource desired = new GenericKubernetesResource();
+        desired.setApiVersion(ClusterCache.RESOURCE.getGroup() + "/" + ClusterCache.RESOURCE.getVersion());
+        desired.setKind(resource.getKind());
+        desired.setMetadata(new ObjectMetaBuilder()
                 .withNamespace(resource.getMetadata().getNamespace())
                 .withName(resource.getMetadata().getName())
                 .withLabels(resource.getMetadata().getLabels())
                 .withAnnotations(annotations)
                 .build());
-        wanted.setAdditionalProperty("spec", spec(resource));
-        return wanted;
+        desired.setAdditionalProperty("spec", spec(resource));
+        return desired;
     }
 
-    /** Returns a digest of the labels and annotations of a resource as its file has them. */
+    /** Returns a digest of the labels and annotations in a resource's file. */
     static String digestOfMetadata(ZooKeeperEnsemble resource) {
         return CanonicalJson.digest(List.of(
                 Objects.requireNonNullElse(resource.getMetadata().getLabels(), Map.of()),

@@ -29,8 +29,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Reads the resources of a cluster. Anybody with the right may have written them, so the rules for files are applied to them too, and a
- * resource that breaks one is {@link Invalid}: nothing that a resource contains makes this class throw.
+ * Parses the custom resources in a cluster. Anyone with the RBAC permission may have written them, so they are
+ * validated by the same rules as files. A resource that breaks a rule is {@link Invalid}; no content makes this class
+ * throw.
  */
 record ResourceReader(KubernetesSerialization serialization, Policy policy, Mirror mirror) {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -41,19 +42,20 @@ record ResourceReader(KubernetesSerialization serialization, Policy policy, Mirr
     record Valid(StoredEnsemble accepted) implements Reading {}
 
     /**
-     * The resource breaks our rules: nothing of its spec is rolled out, and its status reports the reason.
+     * An invalid resource. Its spec is not rolled out, and its status reports the reason.
      *
-     * @param disallowed the ensemble, if it has served and only the policy of the installation does not allow it; otherwise no step is taken for it
+     * @param disallowed the ensemble, if it has served and violates only the installation's policy; otherwise no step
+     *     is taken for it
      */
     record Invalid(EnsembleId id, String reason, Optional<StoredEnsemble> disallowed) implements Reading {}
 
     /**
-     * What a spec means. It depends on the generation of the resource alone, so it stays the same while only the status or the metadata
-     * changes.
+     * A parsed spec. It depends only on the resource's generation, so it stays the same while only the status or the
+     * metadata changes.
      *
-     * @param spec empty if it breaks other rules than the policy of the installation
-     * @param digest of the spec; empty text if there is no valid one
-     * @param violations why it breaks our rules, for people
+     * @param spec empty if the spec breaks any rule other than the installation's policy
+     * @param digest the spec's digest; an empty string if there is no valid spec
+     * @param violations the validation errors, as a message for the user
      */
     record Spec(Optional<EnsembleSpec> spec, String digest, String violations) {
         static Spec invalid(String violations) {
@@ -70,7 +72,10 @@ record ResourceReader(KubernetesSerialization serialization, Policy policy, Mirr
         return new Spec(lenient.spec().map(this::withAllowedService), lenient.digest(), strict.violations());
     }
 
-    /** The ensemble is still repaired, and a Service that is deleted must not come back with an exposure that is not allowed. */
+    /**
+     * The ensemble is still repaired, and a deleted Service must not be recreated with an exposure that the policy
+     * forbids.
+     */
     private EnsembleSpec withAllowedService(EnsembleSpec spec) {
         return policy.exposure() == Policy.Exposure.CLUSTER && ServiceRule.exposes(spec.service())
                 ? spec.with(ServiceSpec.DEFAULT)
@@ -87,7 +92,7 @@ record ResourceReader(KubernetesSerialization serialization, Policy policy, Mirr
                     .map(found -> found.resource().getSpec())
                     .findFirst()
                     .filter(found -> found.version() != null && found.voters() != null);
-            // Rejects, with an exception, values that would fail only during rendering.
+            // Render the manifests, to catch values that would fail only during rendering.
             spec.ifPresent(found -> Manifests.of(
                     Desired.of(id(resource), found, resource.getMetadata().getGeneration())));
             return spec.map(found -> new Spec(spec, digest(found), ""))
@@ -104,24 +109,26 @@ record ResourceReader(KubernetesSerialization serialization, Policy policy, Mirr
         }
         try {
             StoredEnsemble stored = accepted(id, resource, spec);
-            // An edit by hand is not what the ensemble ran with, and its Git source puts the accepted spec back.
+            // A manually edited spec is not what the ensemble ran with, and the Git source will restore the accepted
+            // spec.
             return spec.violations().isEmpty()
                     ? new Valid(stored)
                     : new Invalid(
                             id,
                             spec.violations(),
-                            Optional.of(stored).filter(one -> one.status().wasBootstrapped() && !one.edited()));
+                            Optional.of(stored)
+                                    .filter(ensemble -> ensemble.status().wasBootstrapped() && !ensemble.edited()));
         } catch (RuntimeException e) {
             return new Invalid(id, unreadable(e), Optional.empty());
         }
     }
 
-    /** Records reject invalid values with different exceptions: here each is one more violation. */
+    /** Records reject invalid values with various exceptions. Here, each of them becomes a validation error. */
     private static String unreadable(Exception e) {
         return "the resource cannot be read: " + e.getMessage();
     }
 
-    /** Returns a digest of everything that a spec means, defaults included, however it was written. */
+    /** Returns a digest of the spec with its defaults, independent of how the spec was written. */
     String digest(EnsembleSpec spec) {
         try {
             return CanonicalJson.digest(JSON.readTree(serialization.asJson(spec)));
@@ -158,7 +165,8 @@ record ResourceReader(KubernetesSerialization serialization, Policy policy, Mirr
 
     private ParsedCommit parsed(GenericKubernetesResource resource, Policy rules) throws JsonProcessingException {
         String name = id(resource).toString();
-        // A Git source writes the mirror into the resource itself. To add it here would make the spec look edited.
+        // A Git source writes the mirror into the resource itself. Adding it again here would make the spec look
+        // edited.
         boolean fromGit = Objects.requireNonNullElse(resource.getMetadata().getAnnotations(), Map.of())
                 .containsKey(SourceAnnotations.SPEC_DIGEST);
         return new SpecReader(resource.getMetadata().getNamespace(), rules, fromGit ? Mirror.NONE : mirror)
@@ -173,16 +181,16 @@ record ResourceReader(KubernetesSerialization serialization, Policy policy, Mirr
                 .collect(Collectors.joining("; "));
     }
 
-    /** Returns the resource as its file would be. JSON is YAML. */
+    /** Renders the resource as a spec file. JSON is valid YAML. */
     private String text(GenericKubernetesResource resource) throws JsonProcessingException {
         ObjectNode file = JSON.createObjectNode();
-        JsonNode whole = JSON.readTree(serialization.asJson(resource));
-        file.set("apiVersion", whole.path("apiVersion"));
-        file.set("kind", whole.path("kind"));
+        JsonNode root = JSON.readTree(serialization.asJson(resource));
+        file.set("apiVersion", root.path("apiVersion"));
+        file.set("kind", root.path("kind"));
         file.putObject("metadata")
                 .put("name", resource.getMetadata().getName())
                 .put("namespace", resource.getMetadata().getNamespace());
-        file.set("spec", whole.path("spec").isMissingNode() ? JSON.createObjectNode() : whole.path("spec"));
+        file.set("spec", root.path("spec").isMissingNode() ? JSON.createObjectNode() : root.path("spec"));
         FormerNames.replaceIn(file);
         return JSON.writeValueAsString(file);
     }

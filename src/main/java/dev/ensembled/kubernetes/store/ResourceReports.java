@@ -16,11 +16,11 @@ import java.time.Clock;
 import java.util.Optional;
 import org.jboss.logging.Logger;
 
-/** Reports, in the status of resources for which no cycle runs, what a person has to do. */
+/** Reports required user action in the status of resources for which no cycle runs. */
 record ResourceReports(Resources resources, LatestReadings readings, Clock clock) {
     private static final Logger LOG = Logger.getLogger(ResourceReports.class);
 
-    /** Reports that a resource breaks our rules. */
+    /** Reports that a resource is invalid. */
     void invalid(GenericKubernetesResource resource, String violations) {
         write(
                 resource,
@@ -44,7 +44,10 @@ record ResourceReports(Resources resources, LatestReadings readings, Clock clock
         return resource.getMetadata().getGeneration();
     }
 
-    /** Leaves the rest of the status as it is, readable or not: it may be all that is known of the servers. */
+    /**
+     * Leaves the rest of the status unchanged, even if it is unreadable, because it may be all that is known about the
+     * servers.
+     */
     private void write(GenericKubernetesResource resource, EnsembleStatus now) {
         JsonNode status = CanonicalJson.tree(resource.getAdditionalProperties()).path("status");
         Condition stalled = now.condition("Stalled").orElseThrow();

@@ -26,8 +26,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Reads and writes the ensembles' resources. Reads come from the cache as long as it is not behind our own last write to
- * that resource: its status is the only memory between two observations. Thread-safe.
+ * Reads and writes the ensembles' custom resources. Reads come from the cache unless it is behind our own last write to
+ * that resource, because each cycle builds on the status that the previous one wrote. The status is the only state that
+ * must survive a restart. Thread-safe.
  */
 final class Resources {
     static final String FIELD_MANAGER = "ensembled-git";
@@ -43,7 +44,9 @@ final class Resources {
         this.cache = cache;
     }
 
-    /** Returns all resources; fails before the cache is filled, when nothing follows from what is absent. */
+    /**
+     * Returns all resources. Fails until the cache is filled, because a resource's absence means nothing before then.
+     */
     List<GenericKubernetesResource> list() {
         if (!cache.synced()) {
             throw new RetryLaterException("list ensembles: the objects of the cluster have not been listed yet", null);
@@ -54,12 +57,12 @@ final class Resources {
                 .toList();
     }
 
-    /** Returns the ensembles of all resources that are in the cache. */
+    /** Returns the ids of all cached resources. */
     List<EnsembleId> ids() {
         return cache.all().map(ResourceReader::id).sorted().toList();
     }
 
-    /** Reads from now on nothing that is older than what the API server has now. */
+    /** Ensures that later reads are at least as recent as the API server's current state. */
     void catchUp() {
         ids().stream().map(EnsembleId::namespace).distinct().forEach(this::catchUp);
     }
@@ -72,7 +75,7 @@ final class Resources {
                     .getItems()
                     .forEach(this::wrote);
         } catch (KubernetesClientException e) {
-            // The other namespaces do not wait for one whose Role was deleted since it was cached
+            // A namespace whose Role was deleted after it was cached must not block the others.
             if (!new ApiFailure(e).refused()) {
                 throw e;
             }
@@ -96,7 +99,10 @@ final class Resources {
         return fresh;
     }
 
-    /** The API server refuses the read if the resource was deleted with its namespace, and so with the daemon's Role. */
+    /**
+     * If the resource was deleted with its namespace, the daemon's Role is gone too, and the API server forbids the
+     * read.
+     */
     private Optional<GenericKubernetesResource> freshUnlessGone(EnsembleId id) {
         try {
             return fresh(id);
@@ -118,23 +124,23 @@ final class Resources {
     }
 
     Optional<GenericKubernetesResource> fresh(EnsembleId id) {
-        return Optional.ofNullable(at(id).get());
+        return Optional.ofNullable(handle(id).get());
     }
 
     /**
-     * Changes a resource, as it was read. If another client changes or deletes it at that moment, it is read again without the cache,
-     * and the change is made, or refused, on what was read then.
+     * Reads a resource and changes it. If a different client changes or deletes the resource concurrently, it is read
+     * again without the cache and the change is decided again.
      *
-     * @param change decides on what was read, and writes with that as its precondition
+     * @param change decides based on the resource it is given, and writes with that version as a precondition
      */
     void change(EnsembleId id, Consumer<Optional<GenericKubernetesResource>> change) {
         Optional<GenericKubernetesResource> read = get(id);
-        for (int attempt = 1; !tried(read, change, attempt == ATTEMPTS); attempt++) {
+        for (int attempt = 1; !tryChange(read, change, attempt == ATTEMPTS); attempt++) {
             read = fresh(id);
         }
     }
 
-    private static boolean tried(
+    private static boolean tryChange(
             Optional<GenericKubernetesResource> read,
             Consumer<Optional<GenericKubernetesResource>> change,
             boolean last) {
@@ -151,53 +157,53 @@ final class Resources {
         }
     }
 
-    /** Applies, if the resource is as it was read. */
-    GenericKubernetesResource apply(Optional<GenericKubernetesResource> read, GenericKubernetesResource wanted) {
+    /** Applies a resource, if it is unchanged since it was read. */
+    GenericKubernetesResource apply(Optional<GenericKubernetesResource> read, GenericKubernetesResource desired) {
         return wrote(client.genericKubernetesResources(ClusterCache.RESOURCE)
-                .inNamespace(wanted.getMetadata().getNamespace())
-                .resource(Precondition.on(read, wanted))
+                .inNamespace(desired.getMetadata().getNamespace())
+                .resource(Precondition.on(read, desired))
                 .fieldManager(FIELD_MANAGER)
                 .forceConflicts()
                 .serverSideApply());
     }
 
-    /** Applies without storing anything. */
-    void tryApply(GenericKubernetesResource wanted) {
+    /** Dry-runs an apply. */
+    void tryApply(GenericKubernetesResource desired) {
         client.genericKubernetesResources(ClusterCache.RESOURCE)
-                .inNamespace(wanted.getMetadata().getNamespace())
-                .resource(wanted)
+                .inNamespace(desired.getMetadata().getNamespace())
+                .resource(desired)
                 .dryRun(true)
                 .fieldManager(FIELD_MANAGER)
                 .forceConflicts()
                 .serverSideApply();
     }
 
-    /** Replaces the whole spec, including fields of other managers, if the resource is as it was read. */
+    /** Replaces the whole spec, including other managers' fields, if the resource is unchanged since it was read. */
     void replaceSpec(GenericKubernetesResource read, Object spec) {
         ObjectNode replace = operation("replace", "/spec");
         replace.set("value", client.getKubernetesSerialization().convertValue(spec, ObjectNode.class));
-        patch(read, at(ResourceReader.id(read)), FIELD_MANAGER, replace);
+        patch(read, handle(ResourceReader.id(read)), FIELD_MANAGER, replace);
     }
 
-    /** Replaces the whole status, if the resource is as it was read, and returns the resource as it is stored. */
+    /** Replaces the whole status, if the resource is unchanged since it was read, and returns the stored resource. */
     GenericKubernetesResource replaceStatus(GenericKubernetesResource read, ObjectNode status) {
         ObjectNode add = operation("add", "/status");
         add.set("value", status);
-        return patch(read, at(ResourceReader.id(read)).subresource("status"), RecentWrites.FIELD_MANAGER, add);
+        return patch(read, handle(ResourceReader.id(read)).subresource("status"), RecentWrites.FIELD_MANAGER, add);
     }
 
     /**
-     * Changes a resource if it is as it was read. The patch sets the resource version that was read, so that the API server reports
-     * another version as a conflict (409), and not as an invalid patch (422) as it would for a failed test operation.
+     * Patches a resource, if it is unchanged since it was read. The patch sets the resource version instead of testing
+     * it, so that a mismatch is a conflict (409) rather than an invalid patch (422).
      */
     private GenericKubernetesResource patch(
             GenericKubernetesResource read,
-            EditReplacePatchable<GenericKubernetesResource> there,
+            EditReplacePatchable<GenericKubernetesResource> target,
             String manager,
             ObjectNode operation) {
         ObjectNode version = operation("replace", "/metadata/resourceVersion");
         version.put("value", read.getMetadata().getResourceVersion());
-        return wrote(there.patch(
+        return wrote(target.patch(
                 new PatchContext.Builder()
                         .withPatchType(PatchType.JSON)
                         .withFieldManager(manager)
@@ -205,11 +211,11 @@ final class Resources {
                 client.getKubernetesSerialization().asJson(List.of(version, operation))));
     }
 
-    /** Merges metadata, if the resource is as it was read. */
+    /** Merges metadata, if the resource is unchanged since it was read. */
     GenericKubernetesResource patchMetadata(GenericKubernetesResource read, Map<String, ?> metadata) {
         Map<String, Object> merged = new TreeMap<>(metadata);
         merged.putAll(Precondition.metadata(read));
-        return wrote(at(ResourceReader.id(read))
+        return wrote(handle(ResourceReader.id(read))
                 .patch(
                         new PatchContext.Builder()
                                 .withPatchType(PatchType.JSON_MERGE)
@@ -219,8 +225,8 @@ final class Resources {
     }
 
     /**
-     * Deletes a resource in any version; a finalizer may delay that. Its status may be written at any moment, and the teardown
-     * decides on the resource as it is then.
+     * Deletes a resource in any version; a finalizer may delay the deletion. The version is not a precondition, because
+     * the status may be written at any moment and the teardown reads the resource again anyway.
      */
     void delete(GenericKubernetesResource read) {
         Precondition.delete(client, ClusterCache.RESOURCE.getPlural(), read);
@@ -232,13 +238,13 @@ final class Resources {
         return JsonNodeFactory.instance.objectNode().put("op", name).put("path", path);
     }
 
-    private Resource<GenericKubernetesResource> at(EnsembleId id) {
+    private Resource<GenericKubernetesResource> handle(EnsembleId id) {
         return client.genericKubernetesResources(ClusterCache.RESOURCE)
                 .inNamespace(id.namespace())
                 .withName(id.name());
     }
 
-    /** Remembers a write. The client returns null for a patch of a resource that does not exist any more. */
+    /** Records a write. The client returns null for a patch of a resource that no longer exists. */
     private GenericKubernetesResource wrote(GenericKubernetesResource resource) {
         if (resource == null) {
             throw new ChangedMeanwhileException(
@@ -252,7 +258,7 @@ final class Resources {
         try {
             return Long.parseLong(resource.getMetadata().getResourceVersion());
         } catch (NumberFormatException e) {
-            // The resource versions of this API server are not numbers: the cache cannot be recognized as outdated.
+            // This API server's resource versions are not numeric, so a stale cache cannot be detected.
             return 0;
         }
     }

@@ -9,13 +9,13 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The source of a resource, as annotations: they outlive the daemon, and people see them with kubectl. */
+/** Stores a resource's source in annotations, which outlive the daemon and are visible with kubectl. */
 final class SourceAnnotations {
     static final String SPEC_DIGEST = "ensembled.dev/spec-digest";
 
     /**
-     * The digest of the labels and annotations in the file: it shows that an entry was removed from the file, and has to be removed
-     * from the resource.
+     * The digest of the file's labels and annotations. It reveals that an entry was removed from the file, and so has
+     * to be removed from the resource.
      */
     static final String METADATA_DIGEST = "ensembled.dev/metadata-digest";
 
@@ -26,7 +26,7 @@ final class SourceAnnotations {
     private static final String ORIGIN = "ensembled.dev/source-origin";
     private static final String INSTALLATION = "ensembled.dev/source-installation";
 
-    /** The commit, the number of ensembles that it removes, and what follows a confirmation. */
+    /** A pending removal: the commit, the number of ensembles that it removes, and the action after a confirmation. */
     private static final String REMOVAL = "ensembled.dev/source-removal";
 
     private static final Pattern REMOVAL_FORMAT = Pattern.compile("(\\S+) (\\d{1,9}) (delete|orphan)");
@@ -67,8 +67,8 @@ final class SourceAnnotations {
     }
 
     /**
-     * Returns the removal that waits for a confirmation; null if the text is not valid, and then the next commit that is read decides
-     * about the removal again.
+     * Parses a removal that awaits confirmation. Returns null if the text is invalid; the next commit that is read then
+     * decides the removal again.
      */
     private static PendingRemoval removal(String text) {
         Matcher parts = REMOVAL_FORMAT.matcher(text);

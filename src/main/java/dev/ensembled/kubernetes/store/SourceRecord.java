@@ -14,12 +14,12 @@ import java.util.Optional;
 import org.jboss.logging.Logger;
 
 /**
- * What the daemon must remember about one source, as a text. The texts of all sources are in one ConfigMap, which is read and written
- * by its name, without a cache. Each has a field manager of its own, so that writing one leaves the others alone. Used by one thread
- * at a time.
+ * The persistent state of one source, as text. All sources share one ConfigMap, which is read and written by name,
+ * without a cache. Each source has its own field manager, so that its writes leave the other sources alone. Not
+ * thread-safe.
  */
 public final class SourceRecord {
-    /** The name of the ConfigMap, which the daemon's Role names too. */
+    /** The ConfigMap's name, which the daemon's Role also refers to. */
     public static final String NAME = "ensembled-source-history";
 
     private static final Logger LOG = Logger.getLogger(SourceRecord.class);
@@ -33,8 +33,8 @@ public final class SourceRecord {
     /**
      * Creates the record of one source.
      *
-     * @param namespace the namespace of the daemon
-     * @param key the source, as a key of a ConfigMap
+     * @param namespace the daemon's namespace
+     * @param key the source's key in the ConfigMap
      */
     public SourceRecord(KubernetesClient client, String namespace, String key) {
         this.client = client;
@@ -46,7 +46,7 @@ public final class SourceRecord {
      * Reads the text.
      *
      * @return empty if there is none
-     * @throws IOException if the API server does not answer, or refuses
+     * @throws IOException if the API server is unreachable or rejects the request
      */
     public Optional<String> read() throws IOException {
         try {
@@ -58,13 +58,13 @@ public final class SourceRecord {
     }
 
     /**
-     * Replaces the text, if it still is as it was read or written last.
+     * Replaces the text, if it is unchanged since it was last read or written.
      *
-     * @throws IOException if the text is another one, or if the API server does not answer, or refuses
+     * @throws IOException if the text has changed, or if the API server is unreachable or rejects the request
      */
     public void write(String text) throws IOException {
         try {
-            for (int attempt = 1; !written(text, attempt == ATTEMPTS); attempt++) {
+            for (int attempt = 1; !tryWrite(text, attempt == ATTEMPTS); attempt++) {
                 LogEntry.of("the record of another source was written meanwhile, writing again")
                         .with(LogKey.NAME, place())
                         .debug(LOG);
@@ -75,8 +75,8 @@ public final class SourceRecord {
         }
     }
 
-    /** Returns false if another source wrote its text to the same ConfigMap at that moment. */
-    private boolean written(String text, boolean last) throws IOException {
+    /** Returns false if a different source wrote to the ConfigMap concurrently. */
+    private boolean tryWrite(String text, boolean last) throws IOException {
         Optional<ConfigMap> stored = stored();
         if (!text(stored).equals(known)) {
             throw new IOException(place() + " was written by another daemon; expected the record that was read");
@@ -124,7 +124,7 @@ public final class SourceRecord {
         return new IOException(failure.message() + hint, e);
     }
 
-    /** The place, for messages. */
+    /** Describes where the record is stored, for messages. */
     public String place() {
         return "key \"" + key + "\" of ConfigMap " + namespace + "/" + NAME;
     }

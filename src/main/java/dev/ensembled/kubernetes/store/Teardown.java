@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
 /**
- * Removes an ensemble whose spec says {@code deletionPolicy: Delete} after its resource was deleted. Volumes stay, because
- * the StatefulSet retains its claims, unless its spec says {@code storage.deletionPolicy: Delete} too.
+ * Removes an ensemble with {@code deletionPolicy: Delete} after its resource was deleted. The StatefulSet retains its
+ * PVCs, so the volumes stay unless the spec also sets {@code storage.deletionPolicy: Delete}.
  */
 public record Teardown(KubernetesClient client) {
     public static final String FINALIZER = "ensembled.dev/teardown";
@@ -32,9 +32,9 @@ public record Teardown(KubernetesClient client) {
     private static final Logger LOG = Logger.getLogger(Teardown.class);
 
     /**
-     * Whether the ensemble has to be removed with its resource. If a person deletes a resource that Git still defines, that
-     * is a mistake, or a wish to have it created again: Git restores it, and the servers are not affected. An orphaned
-     * ensemble is not defined by Git any more, and its status says that deleting the resource removes it.
+     * Whether the ensemble has to be removed with its resource. A user who deletes a resource that Git still defines
+     * either made a mistake or wants it recreated: Git restores the resource, and the servers are not affected. An
+     * orphaned ensemble is no longer defined in Git, and its status warns that deleting the resource removes it.
      *
      * @param git whether ensembled has a Git source
      */
@@ -45,28 +45,28 @@ public record Teardown(KubernetesClient client) {
                 && SourceAnnotations.read(annotations)
                         .filter(source -> !SourceState.isReleased(source))
                         .isPresent();
-        return Lifecycle.saysDelete(resource) && !definedByGit;
+        return Lifecycle.deletesEnsemble(resource) && !definedByGit;
     }
 
     /**
-     * Deletes all objects of ours that have to be removed; returns true once none of them is left. Objects are read before
-     * the resource is checked, and deleted by their UID: those of another ensemble that gets the name later are not touched.
+     * Deletes the ensemble's objects, and returns true once none is left. Objects are read before the resource is
+     * checked, and deleted by UID, so that a later ensemble with the same name is not touched.
      *
-     * @param isStillWanted whether exactly this resource still exists, is being deleted, and its ensemble has to be removed
-     * @throws PlatformRejectionException if the API server refuses to delete the volumes
+     * @param isStillDue whether this exact resource still exists, is being deleted, and requires the teardown
+     * @throws PlatformRejectionException if the API server rejects the deletion of the PVCs
      */
-    boolean proceed(ObjectNames names, GenericKubernetesResource resource, BooleanSupplier isStillWanted) {
-        return objectsAreGone(names, isStillWanted)
-                && (!Lifecycle.saysDeleteVolumes(resource) || volumesAreDeleted(names, isStillWanted));
+    boolean proceed(ObjectNames names, GenericKubernetesResource resource, BooleanSupplier isStillDue) {
+        return deleteObjects(names, isStillDue)
+                && (!Lifecycle.deletesVolumes(resource) || deleteVolumes(names, isStillDue));
     }
 
-    private boolean volumesAreDeleted(ObjectNames names, BooleanSupplier isStillWanted) {
+    private boolean deleteVolumes(ObjectNames names, BooleanSupplier isStillDue) {
         Claims claims = new Claims(client);
         List<PersistentVolumeClaim> read = claims.of(names, member -> true);
         if (read.isEmpty()) {
             return true;
         }
-        if (!isStillWanted.getAsBoolean()) {
+        if (!isStillDue.getAsBoolean()) {
             return false;
         }
         Outcome outcome = claims.delete(names, read);
@@ -80,24 +80,24 @@ public record Teardown(KubernetesClient client) {
         return outcome.isApplied();
     }
 
-    private boolean objectsAreGone(ObjectNames names, BooleanSupplier isStillWanted) {
+    private boolean deleteObjects(ObjectNames names, BooleanSupplier isStillDue) {
         EnsembleObjects live = new FreshObjects(client).read(names);
-        List<HasMetadata> ours = Stream.concat(
+        List<HasMetadata> managed = Stream.concat(
                         live.all()
                                 .filter(object -> !object.getKind().equals("Pod"))
                                 .filter(names::isOurs),
                         dataPods(names))
                 .toList();
-        List<HasMetadata> remaining = ours.stream()
+        List<HasMetadata> remaining = managed.stream()
                 .filter(object -> object.getMetadata().getDeletionTimestamp() == null)
                 .toList();
-        if (!remaining.isEmpty() && isStillWanted.getAsBoolean()) {
+        if (!remaining.isEmpty() && isStillDue.getAsBoolean()) {
             remaining.forEach(object -> delete(names, object));
         }
-        return ours.isEmpty() && live.pods().isEmpty();
+        return managed.isEmpty() && live.pods().isEmpty();
     }
 
-    /** Those that copy or replace data belong to no StatefulSet, whose deletion would end them. */
+    /** Data pods belong to no StatefulSet, so they have to be deleted explicitly. */
     private Stream<Pod> dataPods(ObjectNames names) {
         return client
                 .pods()
@@ -108,7 +108,7 @@ public record Teardown(KubernetesClient client) {
                 .stream();
     }
 
-    /** The status of objects changes while pods end, so their version is no precondition. */
+    /** The version is not a precondition, because the objects' status changes while pods terminate. */
     private void delete(ObjectNames names, HasMetadata object) {
         LogEntry.of("deleting")
                 .with(LogKey.KIND, object.getKind())

@@ -1,2 +1,2 @@
-/** The accepted specs as custom resources, their status, events and removal. */
+/** Stores the accepted specs as custom resources, and handles their status, Events and removal. */
 package dev.ensembled.kubernetes.store;

@@ -46,7 +46,7 @@ class QuotaRefusalTest {
         String message = "pods \"kafka-0\" is forbidden: exceeded quota: compute, requested: " + asked + ", used: "
                 + used + ", limited: " + limited;
 
-        assertThat(QuotaRefusal.of(message)).hasValueSatisfying(refusal -> assertThat(refusal.endsWithout(PRESENT))
+        assertThat(QuotaRefusal.of(message)).hasValueSatisfying(refusal -> assertThat(refusal.fitsWithout(PRESENT))
                 .isEqualTo(room));
     }
 

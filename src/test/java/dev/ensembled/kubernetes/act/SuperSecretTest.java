@@ -34,10 +34,10 @@ class SuperSecretTest {
                 .endMetadata()
                 .build();
 
-        assertThat(new SuperSecret(made).marked()).isTrue();
-        assertThat(new SuperSecret(former).marked()).isFalse();
+        assertThat(new SuperSecret(made).hasOptOut()).isTrue();
+        assertThat(new SuperSecret(former).hasOptOut()).isFalse();
         SuperSecret renewed = new SuperSecret(new SuperSecret(former).renewed(0));
-        assertThat(renewed.marked()).isTrue();
+        assertThat(renewed.hasOptOut()).isTrue();
         assertThat(renewed.passwords()).isEqualTo(new SuperSecret(made).passwords());
     }
 
@@ -69,7 +69,7 @@ class SuperSecretTest {
         assertThat(second.passwords()).hasSize(2).endsWith(first.passwords().get(0));
         assertThat(second.digest()).isNotEqualTo(first.digest());
         assertThat(second.rotation()).isEqualTo(1);
-        assertThat(second.whole()).isTrue();
+        assertThat(second.isConsistent()).isTrue();
     }
 
     @Test
@@ -78,7 +78,7 @@ class SuperSecretTest {
         Secret changed =
                 new SecretBuilder(made).addToData(Map.of("digest", "eA==")).build();
 
-        assertThat(new SuperSecret(changed).whole()).isFalse();
+        assertThat(new SuperSecret(changed).isConsistent()).isFalse();
         SuperSecret renewed = new SuperSecret(new SuperSecret(changed).renewed(3));
 
         assertThat(renewed.digest()).isEqualTo(new SuperSecret(made).digest());

@@ -128,9 +128,9 @@ class DataPodsTest {
                 """;
         YAMLMapper yaml = new YAMLMapper();
 
-        assertThat(DataPod.end(yaml.readValue(pod.formatted("{running: {}}"), Pod.class)))
+        assertThat(DataPod.terminationReason(yaml.readValue(pod.formatted("{running: {}}"), Pod.class)))
                 .isEmpty();
-        assertThat(DataPod.end(yaml.readValue(
+        assertThat(DataPod.terminationReason(yaml.readValue(
                         pod.formatted("{terminated: {exitCode: 1, message: the disk is full}}"), Pod.class)))
                 .contains("the disk is full");
     }

@@ -30,16 +30,17 @@ class PodEventsTest {
 
     @Test
     void newestEventCountsWhicheverTimeFieldItUses() {
-        assertThat(PodEvents.telling(pod("node-1"), List.of(UNSCHEDULED, UNATTACHED, UNMOUNTED)))
+        assertThat(PodEvents.newestRelevant(pod("node-1"), List.of(UNSCHEDULED, UNATTACHED, UNMOUNTED)))
                 .contains(UNATTACHED);
-        assertThat(PodEvents.telling(pod(null), List.of(event("Older", "2026-01-01T00:00:01Z"), UNSCHEDULED)))
+        assertThat(PodEvents.newestRelevant(pod(null), List.of(event("Older", "2026-01-01T00:00:01Z"), UNSCHEDULED)))
                 .contains(UNSCHEDULED);
     }
 
     @Test
     void schedulingEventIsIgnoredForAPodWithANode() {
-        assertThat(PodEvents.telling(pod("node-1"), List.of(UNSCHEDULED))).isEmpty();
-        assertThat(PodEvents.telling(pod(null), List.of(UNSCHEDULED))).contains(UNSCHEDULED);
+        assertThat(PodEvents.newestRelevant(pod("node-1"), List.of(UNSCHEDULED)))
+                .isEmpty();
+        assertThat(PodEvents.newestRelevant(pod(null), List.of(UNSCHEDULED))).contains(UNSCHEDULED);
     }
 
     @Test
@@ -50,11 +51,11 @@ class PodEventsTest {
         Event first = refusal("kafka-1", "2026-01-01T00:00:05Z");
         Event last = refusal("kafka-1", "2026-01-01T00:00:06Z");
 
-        assertThat(PodEvents.refusing("kafka-1", since, List.of(old, last, first, ofAnother, UNMOUNTED)))
+        assertThat(PodEvents.creationFailure("kafka-1", since, List.of(old, last, first, ofAnother, UNMOUNTED)))
                 .contains(last);
-        assertThat(PodEvents.refusing("kafka-1", since, List.of(old, ofAnother, UNMOUNTED)))
+        assertThat(PodEvents.creationFailure("kafka-1", since, List.of(old, ofAnother, UNMOUNTED)))
                 .contains(ofAnother);
-        assertThat(PodEvents.refusing("kafka-1", since, List.of(old, UNMOUNTED)))
+        assertThat(PodEvents.creationFailure("kafka-1", since, List.of(old, UNMOUNTED)))
                 .isEmpty();
     }
 
@@ -65,9 +66,9 @@ class PodEventsTest {
                 "update Pod kafka-0 in StatefulSet kafka failed error: Pod \"kafka-0\" is invalid: spec: Forbidden: pod updates may"
                         + " not change fields other than `spec.containers[*].image`\n@@ -1,5 +1,12 @@");
 
-        assertThat(PodEvents.refusing("kafka-1", Instant.parse("2026-01-01T00:01:00Z"), List.of(failed)))
+        assertThat(PodEvents.creationFailure("kafka-1", Instant.parse("2026-01-01T00:01:00Z"), List.of(failed)))
                 .contains(failed);
-        assertThat(PodEvents.refusing("kafka-1", Instant.parse("2026-01-01T00:30:00Z"), List.of(failed)))
+        assertThat(PodEvents.creationFailure("kafka-1", Instant.parse("2026-01-01T00:30:00Z"), List.of(failed)))
                 .isEmpty();
         assertThat(PodEvents.summary(failed)).startsWith("update Pod kafka-0").endsWith("may not change fields");
     }

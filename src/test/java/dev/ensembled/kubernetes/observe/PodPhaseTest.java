@@ -148,7 +148,7 @@ class PodPhaseTest {
                         + " lastState: {terminated: {exitCode: 83, message: why}}}]}");
 
         assertThat(PodPhase.isStarting(pod)).isEqualTo(starting);
-        assertThat(PodPhase.lastWords(pod).isPresent()).isEqualTo(starting);
+        assertThat(PodPhase.terminationMessage(pod).isPresent()).isEqualTo(starting);
     }
 
     private static Pod pod(String metadata, String spec, String status) throws JsonProcessingException {
