@@ -11,8 +11,8 @@ import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Server;
-import dev.ensembled.reconciler.rollout.Gate;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.DataStep;
+import dev.ensembled.reconciler.rollout.decision.Gate;
 import dev.ensembled.reconciler.spec.model.Backup;
 import dev.ensembled.reconciler.spec.model.BackupSpec;
 import dev.ensembled.reconciler.spec.model.BackupStatus;
@@ -102,7 +102,7 @@ final class BackupMaker {
         }
     }
 
-    Outcome begin(Desired desired, Observed observed, Step.BackUp step) {
+    Outcome begin(Desired desired, Observed observed, DataStep.BackUp step) {
         Optional<Membership> committed =
                 Membership.newest(observed.members().stream().map(Member::server));
         Optional<String> version = observed.members().stream()
@@ -124,7 +124,7 @@ final class BackupMaker {
         return new Outcome.Blocked(Gate.BACKUP, "the backups of other ensembles are being made");
     }
 
-    private void backUp(Desired desired, Membership committed, String version, Step.BackUp step)
+    private void backUp(Desired desired, Membership committed, String version, DataStep.BackUp step)
             throws InterruptedException {
         EnsembleId id = desired.id();
         BackupSpec spec = desired.spec().backup();

@@ -10,10 +10,10 @@ import dev.ensembled.common.LogKey;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Backups.Filling;
 import dev.ensembled.reconciler.observed.Backups.Filling.State;
-import dev.ensembled.reconciler.rollout.Epochs;
-import dev.ensembled.reconciler.rollout.Release;
-import dev.ensembled.reconciler.rollout.Step;
-import dev.ensembled.reconciler.rollout.Upgrade;
+import dev.ensembled.reconciler.rollout.change.Release;
+import dev.ensembled.reconciler.rollout.decision.DataStep;
+import dev.ensembled.reconciler.rollout.decision.Epochs;
+import dev.ensembled.reconciler.rollout.situation.Versions;
 import dev.ensembled.reconciler.spec.model.DataSettings;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
@@ -149,7 +149,7 @@ final class BackupRestorer {
         };
     }
 
-    void begin(Desired desired, EnsembleStatus reported, Step.CheckBackup step) {
+    void begin(Desired desired, EnsembleStatus reported, DataStep.CheckBackup step) {
         begin(desired, reported, step.from(), name(step.from()) + " is being checked", () -> {
             boolean keepsTemplate = reported.memory().rollingBack().isPresent() && reported.isTrue(Release.PENDING);
             return withData(desired, step.from(), keepsTemplate, found -> {
@@ -163,7 +163,7 @@ final class BackupRestorer {
         });
     }
 
-    void begin(Desired desired, EnsembleStatus reported, Step.FillVolumes step) {
+    void begin(Desired desired, EnsembleStatus reported, DataStep.FillVolumes step) {
         Work<Filling> work = () -> withData(desired, step.from(), false, found -> fill(desired, step, found));
         begin(desired, reported, step.from(), name(step.from()) + " is being put on the volumes", work);
     }
@@ -204,7 +204,8 @@ final class BackupRestorer {
         }
     }
 
-    private Filling fill(Desired desired, Step.FillVolumes step, Found found) throws IOException, InterruptedException {
+    private Filling fill(Desired desired, DataStep.FillVolumes step, Found found)
+            throws IOException, InterruptedException {
         long epoch = requireEpoch(step.epoch(), found);
         // A check reads the whole file twice, while the ensemble is down, so the last one holds for one attempt.
         Check check = lastCheck.remove(desired.id());
@@ -308,7 +309,7 @@ final class BackupRestorer {
         if (missing.isPresent()) {
             throw new IOException("its data needs a setting that the spec does not have: add " + missing.get());
         }
-        if (Upgrade.isOlderMinor(spec.version(), found.backup().version())) {
+        if (Versions.isOlderMinor(spec.version(), found.backup().version())) {
             throw new IOException("ZooKeeper " + found.backup().version() + " wrote it, which " + spec.version()
                     + " may be unable to read: set spec.version to "
                     + found.backup().version());

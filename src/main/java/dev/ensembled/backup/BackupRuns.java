@@ -6,7 +6,7 @@ import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Backups;
 import dev.ensembled.reconciler.observed.Observed;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.DataStep;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.state.InMemoryState;
@@ -49,18 +49,18 @@ public final class BackupRuns implements BackupJobs, AutoCloseable {
     }
 
     @Override
-    public Outcome begin(Desired desired, Observed observed, Step.BackUp step) {
+    public Outcome begin(Desired desired, Observed observed, DataStep.BackUp step) {
         return maker.begin(desired, observed, step);
     }
 
     @Override
-    public Outcome begin(Desired desired, Observed observed, Step.CheckBackup step) {
+    public Outcome begin(Desired desired, Observed observed, DataStep.CheckBackup step) {
         restorer.begin(desired, observed.status(), step);
         return new Outcome.Applied();
     }
 
     @Override
-    public Outcome begin(Desired desired, Observed observed, Step.FillVolumes step) {
+    public Outcome begin(Desired desired, Observed observed, DataStep.FillVolumes step) {
         restorer.begin(desired, observed.status(), step);
         return new Outcome.Applied();
     }

@@ -6,7 +6,7 @@ import dev.ensembled.client.Ensembles;
 import dev.ensembled.client.RolloutRequests;
 import dev.ensembled.client.Summary;
 import dev.ensembled.client.Summary.State;
-import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.decision.Gate;
 import dev.ensembled.reconciler.spec.model.Backup;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.MemberStatus;

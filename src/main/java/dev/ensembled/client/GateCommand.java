@@ -1,6 +1,6 @@
 package dev.ensembled.client;
 
-import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.decision.Gate;
 import dev.ensembled.reconciler.spec.model.BackupStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.PendingRemoval;
 import dev.ensembled.reconciler.spec.model.ReportedEnsemble;

@@ -5,7 +5,8 @@ import dev.ensembled.kubernetes.client.Administration;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.desired.ServerConfig.Endpoint;
 import dev.ensembled.reconciler.observed.Member.HostPort;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
 import dev.ensembled.zookeeper.Chroots;
 import dev.ensembled.zookeeper.ConnectedClients;
 import dev.ensembled.zookeeper.Reconfigurer;
@@ -22,7 +23,7 @@ record ServerAdministration(Reconfigurer reconfigurer, SnapshotRequest snapshots
         implements Administration {
 
     @Override
-    public Outcome reconfigure(Step.Reconfigure step, IntFunction<Endpoint> endpoints, List<String> passwords) {
+    public Outcome reconfigure(EnsembleStep.Reconfigure step, IntFunction<Endpoint> endpoints, List<String> passwords) {
         fence.check(step.describe());
         return reconfigurer.reconfigure(step.leader(), step.from(), step.to(), endpoints, passwords);
     }
@@ -33,13 +34,13 @@ record ServerAdministration(Reconfigurer reconfigurer, SnapshotRequest snapshots
     }
 
     @Override
-    public Outcome createChroot(Step.CreateChroot step, List<String> passwords) {
+    public Outcome createChroot(EnsembleStep.CreateChroot step, List<String> passwords) {
         fence.check(step.describe());
         return Chroots.create(step.leader(), step.path(), passwords);
     }
 
     @Override
-    public Outcome snapshot(Step.Snapshot step, HostPort adminServer, List<String> passwords) {
+    public Outcome snapshot(MemberStep.Snapshot step, HostPort adminServer, List<String> passwords) {
         fence.check(step.describe());
         return snapshots.take(adminServer, passwords);
     }

@@ -1,7 +1,7 @@
 package dev.ensembled.driver;
 
 import dev.ensembled.reconciler.cycle.ReconcileCycle;
-import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.decision.Gate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

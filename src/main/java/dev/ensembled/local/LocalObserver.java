@@ -25,7 +25,7 @@ import dev.ensembled.reconciler.observed.Revisions;
 import dev.ensembled.reconciler.observed.Revisions.Unreleased;
 import dev.ensembled.reconciler.observed.Server;
 import dev.ensembled.reconciler.observed.Volume;
-import dev.ensembled.reconciler.rollout.ReplicaCount;
+import dev.ensembled.reconciler.rollout.situation.ReplicaCount;
 import dev.ensembled.reconciler.spec.model.Connection;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;

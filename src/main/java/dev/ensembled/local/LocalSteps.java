@@ -19,8 +19,10 @@ import dev.ensembled.reconciler.observed.Instance.StartPermit;
 import dev.ensembled.reconciler.observed.Member.HostPort;
 import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.observed.Observed;
-import dev.ensembled.reconciler.rollout.Gate;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
+import dev.ensembled.reconciler.rollout.decision.Step;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.Requests;
 import dev.ensembled.zookeeper.Chroots;
@@ -66,22 +68,22 @@ final class LocalSteps {
         EnsembleId id = desired.id();
         return step.accept(new Step.PlatformVisitor<Outcome, IOException>() {
             @Override
-            public Outcome visit(Step.Apply step) throws IOException {
+            public Outcome visit(EnsembleStep.Apply step) throws IOException {
                 return apply(desired, step, observer);
             }
 
             @Override
-            public Outcome visit(Step.Withdraw step) {
+            public Outcome visit(EnsembleStep.Withdraw step) {
                 return unsupported(step);
             }
 
             @Override
-            public Outcome visit(Step.PermitStart step) throws IOException {
+            public Outcome visit(MemberStep.PermitStart step) throws IOException {
                 return step.permit() == StartPermit.RESTORE ? permitRestored(desired, step) : permit(id, step);
             }
 
             @Override
-            public Outcome visit(Step.Reconfigure step) throws IOException {
+            public Outcome visit(EnsembleStep.Reconfigure step) throws IOException {
                 return reconfigurer.reconfigure(
                         step.leader(),
                         step.from(),
@@ -91,52 +93,52 @@ final class LocalSteps {
             }
 
             @Override
-            public Outcome visit(Step.ScaleDown step) throws IOException {
+            public Outcome visit(EnsembleStep.ScaleDown step) throws IOException {
                 return scaleDown(id, step.replicas());
             }
 
             @Override
-            public Outcome visit(Step.Restart step) throws IOException {
+            public Outcome visit(MemberStep.Restart step) throws IOException {
                 return restart(id, step.member(), step.instance(), observer);
             }
 
             @Override
-            public Outcome visit(Step.Replace step) throws IOException {
+            public Outcome visit(MemberStep.Replace step) throws IOException {
                 return startNewProcess(id, step.member(), step.instance());
             }
 
             @Override
-            public Outcome visit(Step.Expand step) {
+            public Outcome visit(EnsembleStep.Expand step) {
                 return unsupported(step);
             }
 
             @Override
-            public Outcome visit(Step.RecreateStatefulSet step) {
+            public Outcome visit(EnsembleStep.RecreateStatefulSet step) {
                 return unsupported(step);
             }
 
             @Override
-            public Outcome visit(Step.CreateChroot step) throws IOException {
+            public Outcome visit(EnsembleStep.CreateChroot step) throws IOException {
                 return Chroots.create(step.leader(), step.path(), superUser(id).passwords());
             }
 
             @Override
-            public Outcome visit(Step.Snapshot step) throws IOException {
+            public Outcome visit(MemberStep.Snapshot step) throws IOException {
                 return snapshot(desired, step);
             }
 
             @Override
-            public Outcome visit(Step.ReplaceVolumes step) {
+            public Outcome visit(MemberStep.ReplaceVolumes step) {
                 return unsupported(step);
             }
 
             @Override
-            public Outcome visit(Step.Rebuild step) {
+            public Outcome visit(MemberStep.Rebuild step) {
                 return unsupported(step);
             }
 
             @Override
-            public Outcome visit(Step.CreatePod step) {
+            public Outcome visit(MemberStep.CreatePod step) {
                 return unsupported(step);
             }
         });
@@ -150,7 +152,7 @@ final class LocalSteps {
         return new Outcome.Blocked(Gate.PLATFORM, "the local platform does not support this step: " + step.describe());
     }
 
-    private Outcome apply(Desired desired, Step.Apply step, Observer observer) throws IOException {
+    private Outcome apply(Desired desired, EnsembleStep.Apply step, Observer observer) throws IOException {
         EnsembleId id = desired.id();
         Optional<AppliedConfiguration> last = applied.of(id);
         if (last.isPresent() && !step.releases()) {
@@ -196,7 +198,7 @@ final class LocalSteps {
         return IntStream.rangeClosed(1, replicas).boxed().toList();
     }
 
-    private Outcome snapshot(Desired desired, Step.Snapshot step) throws IOException {
+    private Outcome snapshot(Desired desired, MemberStep.Snapshot step) throws IOException {
         HostPort adminServer = new HostPort(
                 step.server().host(),
                 ports.of(desired.id()).get(step.member()).admin(),
@@ -205,7 +207,7 @@ final class LocalSteps {
     }
 
     /** A server takes over only the data of the server with its own id, in the ensemble that the user has named. */
-    private Outcome permitRestored(Desired desired, Step.PermitStart step) throws IOException {
+    private Outcome permitRestored(Desired desired, MemberStep.PermitStart step) throws IOException {
         EnsembleId id = desired.id();
         String source = desired.requests().restoredFrom().orElseThrow();
         ServerDirectory files = directories.files(id, step.member());
@@ -218,7 +220,7 @@ final class LocalSteps {
                                 + ", or copy that server's directories data and datalog there");
     }
 
-    private Outcome permit(EnsembleId id, Step.PermitStart step) throws IOException {
+    private Outcome permit(EnsembleId id, MemberStep.PermitStart step) throws IOException {
         Membership begins =
                 step.permit() == StartPermit.JOIN ? step.membership().with(step.member(), false) : step.membership();
         List<String> lines = MembershipText.lines(begins, ports.endpoints(id, begins));

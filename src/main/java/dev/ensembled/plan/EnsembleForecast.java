@@ -19,7 +19,7 @@ import dev.ensembled.reconciler.observed.Budget;
 import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Revision;
-import dev.ensembled.reconciler.rollout.Stop;
+import dev.ensembled.reconciler.rollout.lifecycle.Stop;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;

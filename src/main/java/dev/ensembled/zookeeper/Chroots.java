@@ -3,7 +3,7 @@ package dev.ensembled.zookeeper;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.cycle.RetryLaterException;
 import dev.ensembled.reconciler.observed.Member.HostPort;
-import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.decision.Gate;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -14,8 +14,9 @@ import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Server;
-import dev.ensembled.reconciler.rollout.Epochs;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.DataStep;
+import dev.ensembled.reconciler.rollout.decision.Epochs;
+import dev.ensembled.reconciler.rollout.decision.StatusStep;
 import dev.ensembled.reconciler.spec.model.Backup;
 import dev.ensembled.reconciler.spec.model.BackupSpec;
 import dev.ensembled.reconciler.spec.model.BackupStatus;
@@ -216,7 +217,7 @@ class BackupRunsTest {
         await(
                 kafka,
                 status -> runs.observe(kafka, EnsembleStatus.empty()).status().isPresent());
-        runs.begin(kafka, serving(), new Step.BackUp(Optional.empty(), Optional.of("now")));
+        runs.begin(kafka, serving(), new DataStep.BackUp(Optional.empty(), Optional.of("now")));
         return await(kafka, status -> status.newest().isPresent()).newest().orElseThrow();
     }
 
@@ -264,7 +265,7 @@ class BackupRunsTest {
         await(
                 kafka,
                 status -> runs.observe(kafka, EnsembleStatus.empty()).status().isPresent());
-        runs.begin(kafka, serving(), new Step.BackUp(Optional.empty(), Optional.of("first")));
+        runs.begin(kafka, serving(), new DataStep.BackUp(Optional.empty(), Optional.of("first")));
 
         BackupStatus failed = await(kafka, status -> status.failed() != null);
 
@@ -273,7 +274,7 @@ class BackupRunsTest {
                 .extracting(BackupStatus::running, BackupStatus::handledRequest)
                 .containsExactly(null, "first");
         data.problem = null;
-        runs.begin(kafka, serving(), new Step.BackUp(Optional.empty(), Optional.empty()));
+        runs.begin(kafka, serving(), new DataStep.BackUp(Optional.empty(), Optional.empty()));
         assertThat(await(kafka, status -> status.newest().isPresent()).failed()).isNull();
     }
 
@@ -284,7 +285,8 @@ class BackupRunsTest {
         backUp("default");
 
         data.evictions.set(2);
-        runs.begin(desired(KAFKA, keepingIn("default")), serving(), new Step.CheckBackup(from("default"), Set.of(1)));
+        runs.begin(
+                desired(KAFKA, keepingIn("default")), serving(), new DataStep.CheckBackup(from("default"), Set.of(1)));
         assertThat(awaitEnd().filling().state()).isEqualTo(Filling.State.CHECKED);
 
         data.evictions.set(2);
@@ -297,7 +299,7 @@ class BackupRunsTest {
         firstReport(kafka, EnsembleStatus.empty());
         data.evictions.set(Integer.MAX_VALUE);
 
-        runs.begin(kafka, serving(), new Step.BackUp(Optional.empty(), Optional.empty()));
+        runs.begin(kafka, serving(), new DataStep.BackUp(Optional.empty(), Optional.empty()));
 
         assertThat(await(kafka, status -> status.failed() != null).failed().message())
                 .contains("the pod was evicted");
@@ -351,7 +353,7 @@ class BackupRunsTest {
         await(kafka, status -> status.backups().size() == 1);
 
         // When another one is made, and the first one cannot be deleted
-        runs.begin(kafka, serving(), new Step.BackUp(Optional.empty(), Optional.empty()));
+        runs.begin(kafka, serving(), new DataStep.BackUp(Optional.empty(), Optional.empty()));
         destination.tried().await();
         runs.close();
 
@@ -397,11 +399,11 @@ class BackupRunsTest {
             if (drill == 0 || takesNewBackups) {
                 storeBackup(drill, seen);
             }
-            Step.FillVolumes step = fill(Epochs.next(status));
+            DataStep.FillVolumes step = fill(Epochs.next(status));
             status = step.recordIn(status, serving());
 
             Backups done = run(step);
-            status = new Step.EndRestore().recordIn(status, serving().withBackups(done));
+            status = new StatusStep.EndRestore().recordIn(status, serving().withBackups(done));
 
             assertThat(done.filling().state()).isEqualTo(Filling.State.DONE);
             assertThat(data.filledEpoch - seen).as("drill %d", drill).isBetween(999L, 1000L);
@@ -420,7 +422,7 @@ class BackupRunsTest {
         runs.begin(
                 desired(KAFKA, keepingIn("default")),
                 Observed.nothing(status),
-                new Step.CheckBackup(from("default"), Set.of()));
+                new DataStep.CheckBackup(from("default"), Set.of()));
 
         assertThat(awaitEnd().filling().detail()).contains("zxids overflow", todo);
         assertThat(run(fill(Epochs.next(status))).filling().detail()).contains("zxids overflow", todo);
@@ -437,11 +439,11 @@ class BackupRunsTest {
                 .add(new Backup(time, null, 12L, null, null, "3.9.5", null), data.copy(null, null), Map.of());
     }
 
-    private static Step.FillVolumes fill(long epoch) {
-        return new Step.FillVolumes(from("default"), Set.of(1, 2, 3), Membership.ofFirst(1, 3, 0), epoch);
+    private static DataStep.FillVolumes fill(long epoch) {
+        return new DataStep.FillVolumes(from("default"), Set.of(1, 2, 3), Membership.ofFirst(1, 3, 0), epoch);
     }
 
-    private Backups run(Step.FillVolumes step) {
+    private Backups run(DataStep.FillVolumes step) {
         runs.begin(desired(KAFKA, keepingIn("default")), serving(), step);
         return awaitEnd();
     }
@@ -495,7 +497,7 @@ class BackupRunsTest {
     void checkedBackupIsNotCheckedAgainUntilAnAttemptHasFailed() throws Exception {
         backUp("own");
         Desired kafka = desired(KAFKA, keepingIn("own"));
-        runs.begin(kafka, serving(), new Step.CheckBackup(from("own"), Set.of()));
+        runs.begin(kafka, serving(), new DataStep.CheckBackup(from("own"), Set.of()));
         Awaitility.await()
                 .until(() -> runs.observe(kafka, restoring("own")).filling().state() == Filling.State.CHECKED);
         damageStoredSnapshot();
@@ -568,7 +570,9 @@ class BackupRunsTest {
     private void begin(Desired copy, String destination) {
         Set<Integer> servers = Set.of(1, 2, 3);
         runs.begin(
-                copy, serving(), new Step.FillVolumes(from(destination), servers, Membership.ofFirst(1, 3, 0), 1000));
+                copy,
+                serving(),
+                new DataStep.FillVolumes(from(destination), servers, Membership.ofFirst(1, 3, 0), 1000));
     }
 
     private Filling restored(EnsembleId id, EnsembleSpec spec, String destination) {

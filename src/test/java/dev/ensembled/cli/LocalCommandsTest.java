@@ -13,7 +13,7 @@ import dev.ensembled.reconciler.history.RecordedCommit;
 import dev.ensembled.reconciler.history.RecordedHold;
 import dev.ensembled.reconciler.history.RecordedStep;
 import dev.ensembled.reconciler.plan.RestartReason;
-import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.decision.Gate;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ensembled.local.LocalEnsemble;
 import dev.ensembled.local.LocalPlatform;
 import dev.ensembled.reconciler.cycle.ReconcileCycle;
-import dev.ensembled.reconciler.rollout.Decision;
+import dev.ensembled.reconciler.rollout.decision.Decision;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
 import dev.ensembled.reconciler.spec.model.ZooKeeperEnsemble;

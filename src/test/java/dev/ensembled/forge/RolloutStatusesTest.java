@@ -12,7 +12,7 @@ import dev.ensembled.git.GitState;
 import dev.ensembled.git.reference.Branch;
 import dev.ensembled.reconciler.cycle.ReconcileCycle;
 import dev.ensembled.reconciler.history.History;
-import dev.ensembled.reconciler.rollout.Decision;
+import dev.ensembled.reconciler.rollout.decision.Decision;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;

@@ -4,7 +4,8 @@ import dev.ensembled.kubernetes.client.Administration;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.desired.ServerConfig.Endpoint;
 import dev.ensembled.reconciler.observed.Member.HostPort;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
 import dev.ensembled.zookeeper.Chroots;
 import dev.ensembled.zookeeper.ConnectedClients;
 import dev.ensembled.zookeeper.Reconfigurer;
@@ -18,7 +19,7 @@ final class Asked implements Administration {
     private final Reconfigurer reconfigurer = new Reconfigurer();
 
     @Override
-    public Outcome reconfigure(Step.Reconfigure step, IntFunction<Endpoint> endpoints, List<String> passwords) {
+    public Outcome reconfigure(EnsembleStep.Reconfigure step, IntFunction<Endpoint> endpoints, List<String> passwords) {
         return reconfigurer.reconfigure(step.leader(), step.from(), step.to(), endpoints, passwords);
     }
 
@@ -28,12 +29,12 @@ final class Asked implements Administration {
     }
 
     @Override
-    public Outcome createChroot(Step.CreateChroot step, List<String> passwords) {
+    public Outcome createChroot(EnsembleStep.CreateChroot step, List<String> passwords) {
         return Chroots.create(step.leader(), step.path(), passwords);
     }
 
     @Override
-    public Outcome snapshot(Step.Snapshot step, HostPort adminServer, List<String> passwords) {
+    public Outcome snapshot(MemberStep.Snapshot step, HostPort adminServer, List<String> passwords) {
         snapshots.add("member " + step.member() + " at port " + adminServer.port() + " with " + passwords.size()
                 + " passwords");
         return new Outcome.Applied();

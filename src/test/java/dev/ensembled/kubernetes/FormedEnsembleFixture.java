@@ -13,7 +13,7 @@ import dev.ensembled.reconciler.observed.Instance.StartPermit;
 import dev.ensembled.reconciler.observed.ObjectState;
 import dev.ensembled.reconciler.observed.ObjectState.State;
 import dev.ensembled.reconciler.observed.Observed;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -73,7 +73,7 @@ abstract class FormedEnsembleFixture extends KubernetesFixture {
                 .filter(object -> object.kind().equals("PersistentVolumeClaim"))
                 .toList();
         if (!claims.isEmpty()) {
-            assertThat(platform.act(desired, new Step.Apply(claims, 3, 1, true)))
+            assertThat(platform.act(desired, new EnsembleStep.Apply(claims, 3, 1, true)))
                     .isInstanceOf(Outcome.Applied.class);
         }
     }

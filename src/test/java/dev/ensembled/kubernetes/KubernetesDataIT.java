@@ -19,7 +19,7 @@ import dev.ensembled.reconciler.observed.Instance.StartPermit;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.observed.Observed;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
 import dev.ensembled.reconciler.spec.model.ZooKeeperEnsemble;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
@@ -220,7 +220,7 @@ class KubernetesDataIT extends KubernetesFixture {
     private void endServers(Desired desired) {
         TestNamespace.await("the end of the servers to begin", () -> {
             Observed now = platform.observe(desired, FORMED, ReadMode.FRESH);
-            return platform.act(desired, new Step.ScaleDown(now.replicas(), 0, List.of()))
+            return platform.act(desired, new EnsembleStep.ScaleDown(now.replicas(), 0, List.of()))
                     .isApplied();
         });
         TestNamespace.await("the servers to end", () -> cluster.client
@@ -250,7 +250,7 @@ class KubernetesDataIT extends KubernetesFixture {
         Observed seen = platform.observe(desired, FORMED, ReadMode.FRESH);
         assertThat(platform.act(
                         desired,
-                        new Step.Apply(seen.objects(), desired.members().size(), 1, true)))
+                        new EnsembleStep.Apply(seen.objects(), desired.members().size(), 1, true)))
                 .isInstanceOf(Outcome.Applied.class);
     }
 

@@ -10,8 +10,8 @@ import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Instance.Phase;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Observed;
-import dev.ensembled.reconciler.rollout.Gate;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.policy.v1.EvictionBuilder;
@@ -97,11 +97,13 @@ class KubernetesDisruptionsIT extends FormedEnsembleFixture {
 
         assertThat(restart(1, another)).isInstanceOf(Outcome.Stale.class);
         assertThat(restart(1, older)).isInstanceOf(Outcome.Stale.class);
-        assertThat(platform.act(desired, new Step.Replace(1, another, List.of())))
+        assertThat(platform.act(desired, new MemberStep.Replace(1, another, List.of())))
                 .isInstanceOf(Outcome.Stale.class);
-        assertThat(platform.act(desired, new Step.Replace(1, older, List.of()))).isInstanceOf(Outcome.Stale.class);
+        assertThat(platform.act(desired, new MemberStep.Replace(1, older, List.of())))
+                .isInstanceOf(Outcome.Stale.class);
         assertThat(restart(1, gone)).isInstanceOf(Outcome.Stale.class);
-        assertThat(platform.act(desired, new Step.Replace(1, gone, List.of()))).isInstanceOf(Outcome.Stale.class);
+        assertThat(platform.act(desired, new MemberStep.Replace(1, gone, List.of())))
+                .isInstanceOf(Outcome.Stale.class);
 
         Observed after = probe();
         assertThat(after.members().get(0).instance().orElseThrow().uid()).isEqualTo(instance.uid());
@@ -143,7 +145,8 @@ class KubernetesDisruptionsIT extends FormedEnsembleFixture {
     void aServerThatDoesNotServeIsReplaced() {
         Instance old = instance(3);
 
-        assertThat(platform.act(desired, new Step.Replace(3, old, List.of()))).isInstanceOf(Outcome.Applied.class);
+        assertThat(platform.act(desired, new MemberStep.Replace(3, old, List.of())))
+                .isInstanceOf(Outcome.Applied.class);
 
         TestNamespace.await("another life", () -> probe().members().get(2).instance().stream()
                 .anyMatch(instance -> !instance.uid().equals(old.uid())));
@@ -170,7 +173,8 @@ class KubernetesDisruptionsIT extends FormedEnsembleFixture {
 
         TestNamespace.await(
                 "it to be replaced",
-                () -> platform.act(desired, new Step.Replace(2, instance(2), List.of())) instanceof Outcome.Applied);
+                () -> platform.act(desired, new MemberStep.Replace(2, instance(2), List.of()))
+                        instanceof Outcome.Applied);
     }
 
     @Test
@@ -197,7 +201,7 @@ class KubernetesDisruptionsIT extends FormedEnsembleFixture {
     }
 
     private Outcome restart(int member, Instance instance) {
-        return platform.act(desired, new Step.Restart(member, instance, false, List.of()));
+        return platform.act(desired, new MemberStep.Restart(member, instance, false, List.of()));
     }
 
     private String log(int member) {

@@ -11,7 +11,7 @@ import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.observed.ObjectState;
 import dev.ensembled.reconciler.observed.ObjectState.State;
 import dev.ensembled.reconciler.observed.Observed;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
@@ -42,7 +42,7 @@ abstract class KubernetesFixture {
                 .members()
                 .get(member - 1)
                 .instance()
-                .map(instance -> platform.act(ensemble, new Step.PermitStart(member, instance, how, membership)))
+                .map(instance -> platform.act(ensemble, new MemberStep.PermitStart(member, instance, how, membership)))
                 .filter(Outcome.Applied.class::isInstance)
                 .isPresent());
     }

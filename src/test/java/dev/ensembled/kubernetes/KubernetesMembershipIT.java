@@ -12,8 +12,9 @@ import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Observed.Replicas;
 import dev.ensembled.reconciler.observed.Volume;
-import dev.ensembled.reconciler.rollout.MembershipChange;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
+import dev.ensembled.reconciler.rollout.decision.MembershipChange;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.util.List;
@@ -45,7 +46,7 @@ class KubernetesMembershipIT extends FormedEnsembleFixture {
                 .isEqualTo(4);
         platform.act(desired, TestNamespace.apply(desired, probe()));
         assertThat(probe().replicas().count()).isEqualTo(4);
-        assertThat(platform.act(desired, new Step.ScaleDown(probe().replicas(), 3, List.of(4))))
+        assertThat(platform.act(desired, new EnsembleStep.ScaleDown(probe().replicas(), 3, List.of(4))))
                 .isInstanceOf(Outcome.Applied.class);
 
         TestNamespace.await("its pod to go", () -> probe().members().size() == 3);
@@ -59,7 +60,7 @@ class KubernetesMembershipIT extends FormedEnsembleFixture {
                 .filter(instance -> instance.disk() == Disk.BLANK)
                 .filter(instance -> instance.message().contains("was removed"))
                 .isPresent());
-        assertThat(platform.act(desired, new Step.ScaleDown(probe().replicas(), 3, List.of(4))))
+        assertThat(platform.act(desired, new EnsembleStep.ScaleDown(probe().replicas(), 3, List.of(4))))
                 .isInstanceOf(Outcome.Applied.class);
         TestNamespace.await("its pod to go", () -> probe().members().size() == 3);
     }
@@ -69,7 +70,7 @@ class KubernetesMembershipIT extends FormedEnsembleFixture {
         Replicas seen = probe().replicas();
         patch("StatefulSet", "kafka", "{\"metadata\":{\"annotations\":{\"changed\":\"since\"}}}");
 
-        assertThat(platform.act(desired, new Step.ScaleDown(seen, 2, List.of(3))))
+        assertThat(platform.act(desired, new EnsembleStep.ScaleDown(seen, 2, List.of(3))))
                 .isInstanceOf(Outcome.Stale.class);
 
         assertThat(probe().replicas().count()).isEqualTo(3);
@@ -82,7 +83,7 @@ class KubernetesMembershipIT extends FormedEnsembleFixture {
         Instance older = with(instance, instance.uid(), "1");
 
         for (Instance other : List.of(another, older)) {
-            assertThat(platform.act(desired, new Step.PermitStart(1, other, StartPermit.JOIN, committed())))
+            assertThat(platform.act(desired, new MemberStep.PermitStart(1, other, StartPermit.JOIN, committed())))
                     .isInstanceOf(Outcome.Stale.class);
         }
         assertThat(instance(1).permit()).isEqualTo(instance.permit());
@@ -115,7 +116,7 @@ class KubernetesMembershipIT extends FormedEnsembleFixture {
         Observed seen = probe();
         return platform.act(
                 desired,
-                new Step.Reconfigure(
+                new EnsembleStep.Reconfigure(
                         change,
                         member,
                         from,

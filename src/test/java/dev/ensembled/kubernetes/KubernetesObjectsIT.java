@@ -18,7 +18,7 @@ import dev.ensembled.reconciler.observed.ObjectState.State;
 import dev.ensembled.reconciler.observed.ObjectVersion;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Revision;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -211,7 +211,7 @@ class KubernetesObjectsIT extends FormedEnsembleFixture {
     void anOlderScaleDownDeletesNoVolumes() {
         Desired fewer = desired("kafka", SPEC.replace("size: 1Gi", "size: 1Gi, deletionPolicy: Delete"));
 
-        Outcome outcome = platform.act(fewer, new Step.ScaleDown(new Observed.Replicas(3, "1"), 2, List.of(3)));
+        Outcome outcome = platform.act(fewer, new EnsembleStep.ScaleDown(new Observed.Replicas(3, "1"), 2, List.of(3)));
 
         assertStale(outcome, "StatefulSet/kafka changed");
         assertThat(cluster.client
@@ -367,7 +367,7 @@ class KubernetesObjectsIT extends FormedEnsembleFixture {
         TestNamespace.await("the other one to be surplus", () -> states(probe()).contains(State.SURPLUS));
         platform.act(
                 desired,
-                new Step.Apply(
+                new EnsembleStep.Apply(
                         probe().objects().stream()
                                 .filter(object -> object.state() == State.SURPLUS)
                                 .toList(),

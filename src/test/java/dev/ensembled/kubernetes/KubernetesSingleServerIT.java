@@ -17,7 +17,8 @@ import dev.ensembled.reconciler.observed.ObjectState.State;
 import dev.ensembled.reconciler.observed.ObjectVersion;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Volume;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import java.io.IOException;
 import java.io.InputStream;
@@ -84,7 +85,8 @@ class KubernetesSingleServerIT extends KubernetesFixture {
         Volume volume = seen.volumes().get(0);
         assertThat(volume.requestedBytes()).isEqualTo(1L << 30);
 
-        assertThat(platform.act(large, new Step.Expand(volume, 2L << 30))).isInstanceOf(Outcome.Applied.class);
+        assertThat(platform.act(large, new EnsembleStep.Expand(volume, 2L << 30)))
+                .isInstanceOf(Outcome.Applied.class);
         TestNamespace.await(
                 "the volume to grow",
                 () -> platform.observe(large, FORMED, ReadMode.FRESH)
@@ -92,16 +94,16 @@ class KubernetesSingleServerIT extends KubernetesFixture {
                                 .get(0)
                                 .capacityBytes()
                         == 2L << 30);
-        assertThat(platform.act(large, new Step.RecreateStatefulSet(1, version)))
+        assertThat(platform.act(large, new EnsembleStep.RecreateStatefulSet(1, version)))
                 .isInstanceOf(Outcome.Applied.class);
 
-        assertThat(platform.act(large, new Step.Expand(volume, 4L << 30)))
+        assertThat(platform.act(large, new EnsembleStep.Expand(volume, 4L << 30)))
                 .as("decided on the former size")
                 .isInstanceOf(Outcome.Stale.class);
         String uid = object(platform.observe(large, FORMED, ReadMode.FRESH), "StatefulSet/growing")
                 .version()
                 .uid();
-        assertThat(platform.act(large, new Step.RecreateStatefulSet(1, version)))
+        assertThat(platform.act(large, new EnsembleStep.RecreateStatefulSet(1, version)))
                 .as("decided on the former StatefulSet")
                 .isInstanceOf(Outcome.Stale.class);
         assertThat(object(platform.observe(large, FORMED, ReadMode.FRESH), "StatefulSet/growing")
@@ -143,7 +145,7 @@ class KubernetesSingleServerIT extends KubernetesFixture {
                 .doesNotContainEntry("password", made.get("password"));
         assertThat(template("secretive")).as("servers are restarted for it").isNotEqualTo(template);
         assertThat(states(later.observe(rotated, FORMED, ReadMode.FRESH))).containsExactly(State.CURRENT);
-        later.act(rotated, new Step.Snapshot(1, new Member.HostPort("127.0.0.1", 2181), "3.9.5"));
+        later.act(rotated, new MemberStep.Snapshot(1, new Member.HostPort("127.0.0.1", 2181), "3.9.5"));
         assertThat(asked.snapshots).containsExactly("member 1 at port 8080 with 2 passwords");
 
         Object rotatedTemplate = template("secretive");

@@ -6,8 +6,8 @@ import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Member.HostPort;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Server;
-import dev.ensembled.reconciler.rollout.Situation;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.situation.Situation;
 import dev.ensembled.zookeeper.ServerProbe;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.client.Config;
@@ -91,8 +91,8 @@ final class TestNamespace implements AutoCloseable {
     }
 
     /** The step that brings every object to its desired state. */
-    static Step.Apply apply(Desired desired, Observed seen) {
-        return new Step.Apply(
+    static EnsembleStep.Apply apply(Desired desired, Observed seen) {
+        return new EnsembleStep.Apply(
                 released(seen).objects(),
                 Situation.of(desired, seen, Instant.now()).replicas(),
                 1,

@@ -11,7 +11,7 @@ import dev.ensembled.local.process.ProcessRecord;
 import dev.ensembled.reconciler.cycle.RetryLaterException;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Observed;
-import dev.ensembled.reconciler.rollout.Decision;
+import dev.ensembled.reconciler.rollout.decision.Decision;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

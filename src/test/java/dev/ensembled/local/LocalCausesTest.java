@@ -9,7 +9,7 @@ import dev.ensembled.reconciler.cycle.ReconcileCycle.Result;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Observed;
-import dev.ensembled.reconciler.rollout.Decision;
+import dev.ensembled.reconciler.rollout.decision.Decision;
 import dev.ensembled.stub.RolloutBuilder;
 import dev.ensembled.stub.SpecBuilder;
 import java.io.IOException;

@@ -13,7 +13,7 @@ import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.observed.Observed;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
 import dev.ensembled.stub.RolloutBuilder;
 import dev.ensembled.stub.SpecBuilder;
 import java.io.IOException;
@@ -199,7 +199,8 @@ class LocalDataFormatsTest {
     }
 
     private void stop(Desired desired) {
-        Step.ScaleDown stop = new Step.ScaleDown(ensemble.observe(desired).replicas(), 0, List.of());
+        EnsembleStep.ScaleDown stop =
+                new EnsembleStep.ScaleDown(ensemble.observe(desired).replicas(), 0, List.of());
         assertThat(ensemble.platform().act(desired, stop)).isInstanceOf(Outcome.Applied.class);
     }
 

@@ -13,7 +13,7 @@ import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.observed.Observed;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -68,7 +68,7 @@ class LocalDataTest {
                 client.stop();
 
                 // When it replaces the data of all members, also if that is done twice
-                assertThat(ensemble.platform().act(three, new Step.ScaleDown(after.replicas(), 0, List.of())))
+                assertThat(ensemble.platform().act(three, new EnsembleStep.ScaleDown(after.replicas(), 0, List.of())))
                         .isInstanceOf(Outcome.Applied.class);
                 data.fill(three, committed.ids(), committed, 2000, copy);
                 data.fill(three, committed.ids(), committed, 1000, copy);

@@ -14,9 +14,9 @@ import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Member.HostPort;
 import dev.ensembled.reconciler.observed.Observed;
-import dev.ensembled.reconciler.rollout.Decision;
-import dev.ensembled.reconciler.rollout.Situation;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.situation.Situation;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
@@ -110,7 +110,7 @@ public final class LocalEnsemble implements AutoCloseable {
     public Outcome apply(Desired desired) {
         Observed seen = observe(desired);
         int places = Situation.of(desired, seen, Instant.now()).replicas();
-        return platform.act(desired, new Step.Apply(seen.objects(), places, 1, true));
+        return platform.act(desired, new EnsembleStep.Apply(seen.objects(), places, 1, true));
     }
 
     public Observed observe(Desired desired) {

@@ -20,9 +20,9 @@ import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Server;
 import dev.ensembled.reconciler.observed.Server.Role;
 import dev.ensembled.reconciler.plan.RestartReason;
-import dev.ensembled.reconciler.rollout.Decision;
-import dev.ensembled.reconciler.rollout.Gate;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
 import dev.ensembled.stub.SpecBuilder;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -150,7 +150,7 @@ class LocalPlatformTest {
         assertThat(applied.target().orElseThrow().id()).isNotEqualTo(old.revision());
 
         // Then the budget allows a restart, since the ensemble has one member, and one may be unavailable
-        Step.Restart restart = new Step.Restart(1, old, true, List.of(RestartReason.CONFIG_CHANGED));
+        MemberStep.Restart restart = new MemberStep.Restart(1, old, true, List.of(RestartReason.CONFIG_CHANGED));
         assertThat(ensemble.platform().act(changed, restart)).isEqualTo(new Outcome.Applied());
         Observed after = ensemble.await(changed, LocalEnsemble::allServe);
         Instance now = member(after, 1).instance().orElseThrow();
@@ -179,7 +179,7 @@ class LocalPlatformTest {
                 ID, SpecBuilder.voters(1).jvm("128Mi").maxUnavailable(0).build(), 2);
         Instance running = member(before, 1).instance().orElseThrow();
 
-        Outcome outcome = ensemble.platform().act(strict, new Step.Restart(1, running, true, List.of()));
+        Outcome outcome = ensemble.platform().act(strict, new MemberStep.Restart(1, running, true, List.of()));
 
         assertThat(outcome).isInstanceOf(Outcome.Blocked.class);
         assertThat(((Outcome.Blocked) outcome).reason()).contains("kafka-budget");
@@ -191,13 +191,13 @@ class LocalPlatformTest {
     void serverThatCannotStartIsACrashLoopWithItsLastOutput() throws Exception {
         Desired broken = Desired.of(
                 ID, SpecBuilder.voters(1).jvm("128Mi", "-XX:+NoSuchOption").build(), 1);
-        List<Step.PermitStart> permits = new ArrayList<>();
+        List<MemberStep.PermitStart> permits = new ArrayList<>();
         try (LocalEnsemble fresh = new LocalEnsemble(empty)) {
             fresh.accept(broken.spec());
 
             Observed observed = fresh.drive(result -> {
                         if (result.decision() instanceof Decision.Act act
-                                && act.step() instanceof Step.PermitStart permit) {
+                                && act.step() instanceof MemberStep.PermitStart permit) {
                             permits.add(permit);
                         }
                         return result.observed().members().stream()

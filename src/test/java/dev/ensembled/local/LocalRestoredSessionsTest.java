@@ -8,8 +8,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.ensembled.backup.EarlierSession;
 import dev.ensembled.reconciler.desired.Desired;
-import dev.ensembled.reconciler.rollout.Decision;
-import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.Gate;
 import dev.ensembled.reconciler.spec.model.BackupSpec;
 import dev.ensembled.reconciler.spec.model.Requests;
 import dev.ensembled.reconciler.spec.model.RestoreSpec;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ensembled.reconciler.desired.MembershipText;
 import dev.ensembled.reconciler.desired.ServerConfig.Endpoint;
 import dev.ensembled.reconciler.observed.Membership;
-import dev.ensembled.reconciler.rollout.Quorum;
+import dev.ensembled.reconciler.rollout.situation.Quorum;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.HashMap;

@@ -12,8 +12,8 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.observed.Server;
-import dev.ensembled.reconciler.rollout.Decision;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.Step;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -153,6 +153,25 @@ class ReconcilerArchitectureTest {
     void packagesHaveNoImportCycles() {
         slices().matching(RECONCILER + ".(*)..").should().beFreeOfCycles().check(CLASSES);
         slices().matching(RECONCILER + ".spec.(**)").should().beFreeOfCycles().check(CLASSES);
+    }
+
+    @Test
+    void rolloutPackagesImportOnlyLowerLayers() {
+        String rollout = RECONCILER + ".rollout";
+        List<String> topDown =
+                List.of("", ".repair", ".change", ".lifecycle", ".membership", ".gate", ".situation", ".decision");
+        for (int layer = 1; layer < topDown.size(); layer++) {
+            noClasses()
+                    .that()
+                    .resideInAPackage(rollout + topDown.get(layer))
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAnyPackage(topDown.subList(0, layer).stream()
+                            .map(rollout::concat)
+                            .toArray(String[]::new))
+                    .check(CLASSES);
+        }
+        slices().matching(rollout + ".(*)").should().beFreeOfCycles().check(CLASSES);
     }
 
     @Test

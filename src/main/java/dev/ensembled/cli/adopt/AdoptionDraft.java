@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ensembled.cli.text.Documents;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Membership;
-import dev.ensembled.reconciler.rollout.Quorum;
+import dev.ensembled.reconciler.rollout.situation.Quorum;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import dev.ensembled.reconciler.spec.model.ZooKeeperEnsemble;

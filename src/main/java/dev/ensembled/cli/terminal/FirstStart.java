@@ -4,7 +4,7 @@ import dev.ensembled.reconciler.cycle.ReconcileCycle;
 import dev.ensembled.reconciler.observed.Instance.Disk;
 import dev.ensembled.reconciler.observed.Instance.Phase;
 import dev.ensembled.reconciler.observed.Member;
-import dev.ensembled.reconciler.rollout.WaitsFor;
+import dev.ensembled.reconciler.rollout.decision.WaitsFor;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import java.util.Collection;
 import java.util.HashSet;

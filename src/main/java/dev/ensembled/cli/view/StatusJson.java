@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ensembled.client.EnsembleResource;
 import dev.ensembled.client.Summary;
 import dev.ensembled.reconciler.report.ReportedFinding;
-import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.decision.Gate;
 import java.util.Optional;
 
 /** The status for scripts: what {@link StatusText} prints, and the status of the resource. Pure. */

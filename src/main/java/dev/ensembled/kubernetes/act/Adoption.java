@@ -11,8 +11,8 @@ import dev.ensembled.reconciler.desired.Manifests;
 import dev.ensembled.reconciler.desired.ObjectNames;
 import dev.ensembled.reconciler.desired.Shape;
 import dev.ensembled.reconciler.observed.ObjectState;
-import dev.ensembled.reconciler.rollout.Gate;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.decision.Gate;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.List;
@@ -46,7 +46,7 @@ public record Adoption(
      *
      * @param live the objects, freshly read from the API server
      */
-    public Outcome take(Desired desired, Shape shape, EnsembleObjects live, Step.Apply step) {
+    public Outcome take(Desired desired, Shape shape, EnsembleObjects live, EnsembleStep.Apply step) {
         ObjectNames names = ObjectNames.of(desired);
         Optional<FormerOwner> owner =
                 FormerOwner.of(live.all().filter(names::isNamed).toList());
@@ -69,12 +69,12 @@ public record Adoption(
         });
     }
 
-    private Outcome recreate(Desired desired, Shape shape, Step.Apply step) {
+    private Outcome recreate(Desired desired, Shape shape, EnsembleStep.Apply step) {
         return step.objects().stream()
                 .filter(object -> object.kind().equals("StatefulSet"))
                 .findFirst()
                 .map(set -> statefulSets.rebuild(
-                        desired, shape, new Step.RecreateStatefulSet(step.replicas(), set.version())))
+                        desired, shape, new EnsembleStep.RecreateStatefulSet(step.replicas(), set.version())))
                 .orElseGet(Outcome.Applied::new);
     }
 

@@ -12,8 +12,10 @@ import dev.ensembled.reconciler.desired.Manifests;
 import dev.ensembled.reconciler.desired.ObjectNames;
 import dev.ensembled.reconciler.desired.Shape;
 import dev.ensembled.reconciler.observed.Member.HostPort;
-import dev.ensembled.reconciler.rollout.MembershipChange;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
+import dev.ensembled.reconciler.rollout.decision.MembershipChange;
+import dev.ensembled.reconciler.rollout.decision.Step;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec.DeletionPolicy;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -74,7 +76,7 @@ public final class KubernetesSteps {
          * rest.
          */
         @Override
-        public Outcome visit(Step.Apply step) {
+        public Outcome visit(EnsembleStep.Apply step) {
             Workload servers = shapes.servers(names);
             boolean writesTemplate =
                     step.releases() || servers.set().filter(names::isOurs).isEmpty();
@@ -89,7 +91,7 @@ public final class KubernetesSteps {
         }
 
         /** Whether a missing StatefulSet is being recreated from the copy of its released template. */
-        private boolean isRestored(Step.Apply step) {
+        private boolean isRestored(EnsembleStep.Apply step) {
             return !step.releases()
                     && shapes.holding(
                                     names,
@@ -98,7 +100,7 @@ public final class KubernetesSteps {
                             .isPresent();
         }
 
-        private Outcome apply(Step.Apply step, Shape shape) {
+        private Outcome apply(EnsembleStep.Apply step, Shape shape) {
             if (names.adopted().isPresent()) {
                 EnsembleObjects live = fresh.read(names);
                 if (Adoption.isPending(names, live)) {
@@ -115,17 +117,17 @@ public final class KubernetesSteps {
         }
 
         @Override
-        public Outcome visit(Step.Withdraw step) {
+        public Outcome visit(EnsembleStep.Withdraw step) {
             return statefulSets.withdraw(names, Manifests.of(desired, shapes.of(desired, 0)), step);
         }
 
         @Override
-        public Outcome visit(Step.PermitStart step) {
+        public Outcome visit(MemberStep.PermitStart step) {
             return statefulSets.permit(desired, step);
         }
 
         @Override
-        public Outcome visit(Step.Reconfigure step) {
+        public Outcome visit(EnsembleStep.Reconfigure step) {
             Outcome noPlainClients = step.change() == MembershipChange.CLOSE_PLAIN_PORT
                     ? new PlainClients(administration).haveLeft(names, fresh.read(names))
                     : new Outcome.Applied();
@@ -140,7 +142,7 @@ public final class KubernetesSteps {
          * surplus servers after its restart, and repeats the step.
          */
         @Override
-        public Outcome visit(Step.ScaleDown step) {
+        public Outcome visit(EnsembleStep.ScaleDown step) {
             Outcome volumes = mayDeleteVolumes() ? deleteVolumes(step) : new Outcome.Applied();
             return volumes.isApplied()
                     ? statefulSets.scaleDown(
@@ -159,7 +161,7 @@ public final class KubernetesSteps {
          * Reads the PVCs before the StatefulSet, so that the PVCs of members that are added back later are not
          * included.
          */
-        private Outcome deleteVolumes(Step.ScaleDown step) {
+        private Outcome deleteVolumes(EnsembleStep.ScaleDown step) {
             List<PersistentVolumeClaim> read = claims.of(names, step.members()::contains);
             return statefulSets.isAsObserved(names, step)
                     ? claims.delete(names, read)
@@ -167,22 +169,22 @@ public final class KubernetesSteps {
         }
 
         @Override
-        public Outcome visit(Step.Expand step) {
+        public Outcome visit(EnsembleStep.Expand step) {
             return statefulSets.expand(names, step);
         }
 
         @Override
-        public Outcome visit(Step.RecreateStatefulSet step) {
+        public Outcome visit(EnsembleStep.RecreateStatefulSet step) {
             return statefulSets.rebuild(desired, shapes.of(desired, step.replicas()), step);
         }
 
         @Override
-        public Outcome visit(Step.CreateChroot step) {
+        public Outcome visit(EnsembleStep.CreateChroot step) {
             return administration.createChroot(step, secrets.superUser().passwords(names));
         }
 
         @Override
-        public Outcome visit(Step.Snapshot step) {
+        public Outcome visit(MemberStep.Snapshot step) {
             int port = Integer.parseInt(desired.spec().config().getOrDefault("admin.serverPort", "8080"));
             HostPort adminServer = new HostPort(
                     step.server().host(), port, secrets.certificates().accessToAdminServers(desired));
@@ -191,7 +193,7 @@ public final class KubernetesSteps {
         }
 
         @Override
-        public Outcome visit(Step.Restart step) {
+        public Outcome visit(MemberStep.Restart step) {
             return disruptions.evict(names, step.instance());
         }
 
@@ -201,7 +203,7 @@ public final class KubernetesSteps {
          * kept.
          */
         @Override
-        public Outcome visit(Step.ReplaceVolumes step) {
+        public Outcome visit(MemberStep.ReplaceVolumes step) {
             List<PersistentVolumeClaim> read = claims.of(names, member -> member == step.member()).stream()
                     .filter(claim -> step.due().contains(claim.getMetadata().getName()))
                     .toList();
@@ -217,7 +219,7 @@ public final class KubernetesSteps {
          * deleted.
          */
         @Override
-        public Outcome visit(Step.Rebuild step) {
+        public Outcome visit(MemberStep.Rebuild step) {
             List<PersistentVolumeClaim> read = claims.of(names, member -> member == step.member());
             List<PersistentVolumeClaim> ordered = Stream.concat(step.intact().stream(), step.lost().stream())
                     .flatMap(name -> read.stream()
@@ -230,12 +232,12 @@ public final class KubernetesSteps {
         }
 
         @Override
-        public Outcome visit(Step.CreatePod step) {
+        public Outcome visit(MemberStep.CreatePod step) {
             return podCreation.take(desired, step);
         }
 
         @Override
-        public Outcome visit(Step.Replace step) {
+        public Outcome visit(MemberStep.Replace step) {
             return disruptions.delete(names, step.instance());
         }
     }

@@ -5,7 +5,7 @@ import dev.ensembled.kubernetes.client.EnsembleObjects;
 import dev.ensembled.kubernetes.observe.ClientPorts;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.desired.ObjectNames;
-import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.decision.Gate;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

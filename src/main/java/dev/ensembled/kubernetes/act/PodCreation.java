@@ -10,8 +10,8 @@ import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.desired.ObjectNames;
 import dev.ensembled.reconciler.desired.StatefulSetPods;
 import dev.ensembled.reconciler.observed.Instance;
-import dev.ensembled.reconciler.rollout.Gate;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -28,7 +28,7 @@ record PodCreation(KubernetesClient client, RecentWrites writes) {
      * Creates a member's pod or its missing PVCs. Reads the StatefulSet and the pod again, so that a stale cache cannot
      * lead to a pod that the controller would not create.
      */
-    Outcome take(Desired desired, Step.CreatePod step) {
+    Outcome take(Desired desired, MemberStep.CreatePod step) {
         ObjectNames names = ObjectNames.of(desired);
         String name = names.pod(step.member());
         return ApiFailure.expecting("create pod " + name, () -> {

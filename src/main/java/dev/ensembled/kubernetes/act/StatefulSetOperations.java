@@ -18,8 +18,9 @@ import dev.ensembled.reconciler.desired.ReleasedTemplate;
 import dev.ensembled.reconciler.desired.Shape;
 import dev.ensembled.reconciler.desired.StartPermitText;
 import dev.ensembled.reconciler.observed.Instance.StartPermit;
-import dev.ensembled.reconciler.rollout.Gate;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -47,7 +48,7 @@ public record StatefulSetOperations(KubernetesClient client, RecentWrites writes
     private static final long POLL_MILLIS = 100;
 
     /** Gives a pod its start permit, if the pod is unchanged since the observation. */
-    public Outcome permit(Desired desired, Step.PermitStart step) {
+    public Outcome permit(Desired desired, MemberStep.PermitStart step) {
         ObjectNames names = ObjectNames.of(desired);
         String text = StartPermitText.text(
                 step.permit(),
@@ -82,7 +83,7 @@ public record StatefulSetOperations(KubernetesClient client, RecentWrites writes
      * Removes the replicas with the highest ordinals, if the StatefulSet is unchanged since the observation. Their PVCs
      * stay.
      */
-    public Outcome scaleDown(ObjectNames names, Manifests fewer, Step.ScaleDown scaleDown) {
+    public Outcome scaleDown(ObjectNames names, Manifests fewer, EnsembleStep.ScaleDown scaleDown) {
         Optional<StatefulSet> live = set(names);
         String observedVersion = scaleDown.observed().version();
         if (live.filter(set -> version(set).equals(observedVersion)).isEmpty()) {
@@ -92,7 +93,7 @@ public record StatefulSetOperations(KubernetesClient client, RecentWrites writes
     }
 
     /** Writes the pod template of a previous revision, which Kubernetes keeps in a ControllerRevision. */
-    public Outcome withdraw(ObjectNames names, Manifests wanted, Step.Withdraw step) {
+    public Outcome withdraw(ObjectNames names, Manifests wanted, EnsembleStep.Withdraw step) {
         return ApiFailure.expecting(step.describe(), () -> {
             Optional<StatefulSet> live = set(names);
             Optional<Outcome> stale = new ObservedObject(names, "StatefulSet/" + names.statefulSet(), step.observed())
@@ -120,7 +121,7 @@ public record StatefulSetOperations(KubernetesClient client, RecentWrites writes
     }
 
     /** Whether the StatefulSet is unchanged since the scale-down was decided. */
-    public boolean isAsObserved(ObjectNames names, Step.ScaleDown scaleDown) {
+    public boolean isAsObserved(ObjectNames names, EnsembleStep.ScaleDown scaleDown) {
         return set(names)
                 .map(StatefulSetOperations::version)
                 .filter(scaleDown.observed().version()::equals)
@@ -130,7 +131,7 @@ public record StatefulSetOperations(KubernetesClient client, RecentWrites writes
     /**
      * Raises a PVC's requested size, but only if it still requests the observed size, because a volume cannot shrink.
      */
-    public Outcome expand(ObjectNames names, Step.Expand expand) {
+    public Outcome expand(ObjectNames names, EnsembleStep.Expand expand) {
         return ApiFailure.expecting(expand.describe(), () -> {
             Resource<PersistentVolumeClaim> claim = client.persistentVolumeClaims()
                     .inNamespace(names.id().namespace())
@@ -158,7 +159,7 @@ public record StatefulSetOperations(KubernetesClient client, RecentWrites writes
      * Unbound PVCs are deleted too, so that they are recreated from the new templates. If the daemon is killed in
      * between, the next cycle finds the StatefulSet missing and applies it.
      */
-    public Outcome rebuild(Desired desired, Shape shape, Step.RecreateStatefulSet rebuild) {
+    public Outcome rebuild(Desired desired, Shape shape, EnsembleStep.RecreateStatefulSet rebuild) {
         ObjectNames names = ObjectNames.of(desired);
         StatefulSet replacement =
                 Manifests.of(desired, shape.withWantedVolumes(desired)).statefulSet();

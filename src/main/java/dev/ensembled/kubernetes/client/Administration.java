@@ -3,7 +3,8 @@ package dev.ensembled.kubernetes.client;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.desired.ServerConfig.Endpoint;
 import dev.ensembled.reconciler.observed.Member.HostPort;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
 import java.util.List;
 import java.util.function.IntFunction;
 
@@ -20,7 +21,7 @@ public interface Administration {
      * @param passwords the super user's passwords, newest first; a server that has not been restarted since a rotation
      *     accepts only the previous one
      */
-    Outcome reconfigure(Step.Reconfigure step, IntFunction<Endpoint> endpoints, List<String> passwords);
+    Outcome reconfigure(EnsembleStep.Reconfigure step, IntFunction<Endpoint> endpoints, List<String> passwords);
 
     /**
      * Returns the client address of each session on one port of a server.
@@ -30,12 +31,12 @@ public interface Administration {
     List<String> clients(HostPort port);
 
     /** Creates a chroot, unless it exists. */
-    Outcome createChroot(Step.CreateChroot step, List<String> passwords);
+    Outcome createChroot(EnsembleStep.CreateChroot step, List<String> passwords);
 
     /**
      * Makes a server write a snapshot of its data.
      *
      * @param adminServer the address of its AdminServer
      */
-    Outcome snapshot(Step.Snapshot step, HostPort adminServer, List<String> passwords);
+    Outcome snapshot(MemberStep.Snapshot step, HostPort adminServer, List<String> passwords);
 }

@@ -4,7 +4,7 @@ import dev.ensembled.reconciler.cycle.ChangedMeanwhileException;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.cycle.PlatformRejectionException;
 import dev.ensembled.reconciler.cycle.RetryLaterException;
-import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.decision.Gate;
 import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.api.model.StatusCause;
 import io.fabric8.kubernetes.client.KubernetesClientException;

@@ -13,7 +13,7 @@ import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Topology;
 import dev.ensembled.reconciler.observed.Topology.LostNode;
-import dev.ensembled.reconciler.rollout.Rebalancing;
+import dev.ensembled.reconciler.rollout.change.Rebalancing;
 import dev.ensembled.reconciler.state.InMemoryState;
 import dev.ensembled.reconciler.state.PerEnsemble;
 import io.fabric8.kubernetes.api.model.ListOptionsBuilder;

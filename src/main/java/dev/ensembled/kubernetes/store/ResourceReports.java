@@ -8,7 +8,7 @@ import dev.ensembled.common.LogKey;
 import dev.ensembled.reconciler.cycle.PlatformRejectionException;
 import dev.ensembled.reconciler.desired.CanonicalJson;
 import dev.ensembled.reconciler.report.StatusReport;
-import dev.ensembled.reconciler.rollout.Decision;
+import dev.ensembled.reconciler.rollout.decision.Decision;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;

@@ -6,7 +6,7 @@ import dev.ensembled.reconciler.observed.CertificateInUse;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Server.Serving;
-import dev.ensembled.reconciler.rollout.FaultTolerance;
+import dev.ensembled.reconciler.rollout.change.FaultTolerance;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;

@@ -2,7 +2,7 @@ package dev.ensembled.telemetry.metrics;
 
 import dev.ensembled.reconciler.cycle.ReconcileCycle.Attempt;
 import dev.ensembled.reconciler.observed.ObjectState;
-import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.decision.Gate;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.telemetry.progress.ClosedGate;
 import dev.ensembled.telemetry.progress.ProgressListener;

@@ -1,8 +1,8 @@
 package dev.ensembled.web.page;
 
 import dev.ensembled.client.Summary;
-import dev.ensembled.reconciler.rollout.Gate;
-import dev.ensembled.reconciler.rollout.WaitsFor;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.decision.WaitsFor;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;

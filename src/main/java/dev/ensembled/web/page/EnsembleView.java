@@ -4,7 +4,7 @@ import dev.ensembled.client.BackupSummary;
 import dev.ensembled.client.Summary;
 import dev.ensembled.driver.ReconcileResult;
 import dev.ensembled.reconciler.cycle.ReconcileCycle;
-import dev.ensembled.reconciler.rollout.FaultTolerance;
+import dev.ensembled.reconciler.rollout.change.FaultTolerance;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;

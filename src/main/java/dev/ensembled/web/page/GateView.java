@@ -2,7 +2,7 @@ package dev.ensembled.web.page;
 
 import dev.ensembled.client.GateCommand;
 import dev.ensembled.client.Summary;
-import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.decision.Gate;
 import dev.ensembled.reconciler.spec.model.ReportedEnsemble;
 import java.util.Locale;
 import java.util.Optional;

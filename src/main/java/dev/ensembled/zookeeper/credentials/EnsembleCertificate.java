@@ -10,7 +10,7 @@ import dev.ensembled.reconciler.desired.ServerTls;
 import dev.ensembled.reconciler.observed.CertificateInUse;
 import dev.ensembled.reconciler.observed.ObjectState;
 import dev.ensembled.reconciler.observed.ObjectState.State;
-import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.decision.Gate;
 import io.fabric8.kubernetes.api.model.Secret;
 import java.time.Clock;
 import java.time.Instant;

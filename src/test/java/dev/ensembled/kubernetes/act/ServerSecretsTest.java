@@ -14,7 +14,7 @@ import dev.ensembled.reconciler.desired.Manifests;
 import dev.ensembled.reconciler.desired.ObjectNames;
 import dev.ensembled.reconciler.desired.SaslUsers;
 import dev.ensembled.reconciler.desired.Shape;
-import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.decision.Gate;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import io.fabric8.kubernetes.client.Config;

@@ -18,9 +18,12 @@ import dev.ensembled.reconciler.observed.Revisions;
 import dev.ensembled.reconciler.observed.Server;
 import dev.ensembled.reconciler.observed.Server.Role;
 import dev.ensembled.reconciler.plan.RestartReason;
-import dev.ensembled.reconciler.rollout.Decision;
-import dev.ensembled.reconciler.rollout.Gate;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.DataStep;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
+import dev.ensembled.reconciler.rollout.decision.Step;
 import dev.ensembled.reconciler.spec.model.Backup;
 import dev.ensembled.reconciler.spec.model.BackupStatus;
 import dev.ensembled.reconciler.spec.model.BackupStatus.Failed;
@@ -193,7 +196,7 @@ class MetricsTest {
     void phasesOfARestartAreMeasuredFromItsStep() {
         Member first = member(1, Role.FOLLOWER, 1);
         Step restart =
-                new Step.Restart(1, first.instance().orElseThrow(), false, List.of(RestartReason.CONFIG_CHANGED));
+                new MemberStep.Restart(1, first.instance().orElseThrow(), false, List.of(RestartReason.CONFIG_CHANGED));
         see(DONE, List.of(first, member(2, Role.LEADER, 1)));
         see(act(restart), new Outcome.Applied(), List.of(first, member(2, Role.LEADER, 1)));
         see(SETTLE, List.of(new Member(1, Optional.empty(), new Server.Down("no pod"), Optional.empty())));
@@ -201,7 +204,7 @@ class MetricsTest {
         see(SETTLE, List.of(next(serving(Role.FOLLOWER, 1), false)));
         see(SETTLE, List.of(next(serving(Role.FOLLOWER, 1), true)));
         see(
-                act(new Step.RunSanityTest(1, 2, "x")),
+                act(new DataStep.RunSanityTest(1, 2, "x")),
                 new Outcome.Applied(),
                 List.of(next(serving(Role.FOLLOWER, 1), true)));
         see(DONE, List.of(next(serving(Role.FOLLOWER, 1), true)));
@@ -246,7 +249,7 @@ class MetricsTest {
     void restoredObjectsAreCountedByKind() {
         see(DONE, List.of());
         see(
-                act(new Step.Apply(
+                act(new EnsembleStep.Apply(
                         List.of(
                                 new ObjectState("Service", "kafka", ObjectState.State.DRIFTED, List.of("x"), "kubectl"),
                                 new ObjectState("ConfigMap", "kafka", ObjectState.State.OUTDATED, List.of(), "")),

@@ -3,7 +3,7 @@ package dev.ensembled.telemetry.notification;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ensembled.reconciler.report.ReportedFinding;
-import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.decision.Gate;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.VitalSign;
 import dev.ensembled.telemetry.progress.ClosedGate;

@@ -10,9 +10,10 @@ import dev.ensembled.reconciler.history.History;
 import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.plan.RestartReason;
-import dev.ensembled.reconciler.rollout.Decision;
-import dev.ensembled.reconciler.rollout.Gate;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
+import dev.ensembled.reconciler.rollout.decision.Step;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
@@ -31,7 +32,7 @@ class ProgressTrackerTest {
     private static final EnsembleId ID = new EnsembleId("test", "zk");
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
     private static final Decision SETTLE = new Decision.Wait(Gate.SETTLE, "settling", Optional.empty());
-    private static final Step RESTART = new Step.Restart(
+    private static final Step RESTART = new MemberStep.Restart(
             2, Instance.builder("zk-1", "uid", START).build(), false, List.of(RestartReason.CONFIG_CHANGED));
 
     private final List<String> changes = new ArrayList<>();

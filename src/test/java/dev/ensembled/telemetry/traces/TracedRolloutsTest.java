@@ -7,8 +7,9 @@ import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.cycle.ReconcileCycle.Attempt;
 import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.plan.RestartReason;
-import dev.ensembled.reconciler.rollout.Gate;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
+import dev.ensembled.reconciler.rollout.decision.Step;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.telemetry.progress.ClosedGate;
 import dev.ensembled.telemetry.progress.RestartPhase;
@@ -151,7 +152,7 @@ class TracedRolloutsTest {
 
     /** A restart of member 2 that was tried for one second. */
     private static Attempt restart(int second, Outcome outcome) {
-        Step step = new Step.Restart(
+        Step step = new MemberStep.Restart(
                 2, Instance.builder("kafka-1", "uid", START).build(), false, List.of(RestartReason.CONFIG_CHANGED));
         return new Attempt(step, "why", outcome, START.plusSeconds(second), START.plusSeconds(second + 1));
     }

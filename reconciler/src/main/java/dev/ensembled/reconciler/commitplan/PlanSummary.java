@@ -2,8 +2,8 @@ package dev.ensembled.reconciler.commitplan;
 
 import dev.ensembled.reconciler.commitplan.EnsemblePlan.Action;
 import dev.ensembled.reconciler.plan.RestartReason;
-import dev.ensembled.reconciler.rollout.Gate;
-import dev.ensembled.reconciler.rollout.StepKind;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.decision.StepKind;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.ensembled.reconciler.cycle;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Backups;
 import dev.ensembled.reconciler.observed.Observed;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.DataStep;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 
 /**
@@ -19,17 +19,17 @@ public interface BackupJobs {
         }
 
         @Override
-        public Outcome begin(Desired desired, Observed observed, Step.BackUp step) {
+        public Outcome begin(Desired desired, Observed observed, DataStep.BackUp step) {
             throw new IllegalStateException("nothing makes backups here");
         }
 
         @Override
-        public Outcome begin(Desired desired, Observed observed, Step.CheckBackup step) {
+        public Outcome begin(Desired desired, Observed observed, DataStep.CheckBackup step) {
             throw new IllegalStateException("nothing restores backups here");
         }
 
         @Override
-        public Outcome begin(Desired desired, Observed observed, Step.FillVolumes step) {
+        public Outcome begin(Desired desired, Observed observed, DataStep.FillVolumes step) {
             throw new IllegalStateException("nothing restores backups here");
         }
     };
@@ -42,11 +42,11 @@ public interface BackupJobs {
     Backups observe(Desired desired, EnsembleStatus status);
 
     /** Begins a backup; does nothing if one is being made. */
-    Outcome begin(Desired desired, Observed observed, Step.BackUp step);
+    Outcome begin(Desired desired, Observed observed, DataStep.BackUp step);
 
     /** Begins to check a backup. */
-    Outcome begin(Desired desired, Observed observed, Step.CheckBackup step);
+    Outcome begin(Desired desired, Observed observed, DataStep.CheckBackup step);
 
     /** Begins to fill the volumes; does nothing if they are being filled. */
-    Outcome begin(Desired desired, Observed observed, Step.FillVolumes step);
+    Outcome begin(Desired desired, Observed observed, DataStep.FillVolumes step);
 }

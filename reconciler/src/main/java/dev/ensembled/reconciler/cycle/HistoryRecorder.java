@@ -7,7 +7,7 @@ import dev.ensembled.reconciler.history.RecordedChanges;
 import dev.ensembled.reconciler.history.RecordedCycle;
 import dev.ensembled.reconciler.history.RecordedCycle.Held;
 import dev.ensembled.reconciler.history.RecordedCycle.Taken;
-import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.decision.Gate;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.RolloutStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;

@@ -1,7 +1,7 @@
 package dev.ensembled.reconciler.cycle;
 
-import dev.ensembled.reconciler.rollout.Gate;
-import dev.ensembled.reconciler.rollout.WaitsFor;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.decision.WaitsFor;
 import java.util.Optional;
 
 /** How a step ended. */

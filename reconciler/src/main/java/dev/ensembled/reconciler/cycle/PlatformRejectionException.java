@@ -1,6 +1,6 @@
 package dev.ensembled.reconciler.cycle;
 
-import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.decision.Gate;
 
 /** The platform refused a call, and refuses it again until a person gives a right or corrects what the message names. */
 public final class PlatformRejectionException extends RetryLaterException {

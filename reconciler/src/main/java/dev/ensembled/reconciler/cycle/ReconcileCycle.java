@@ -7,12 +7,14 @@ import dev.ensembled.reconciler.history.History;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Rejections;
 import dev.ensembled.reconciler.report.PossibleCause;
-import dev.ensembled.reconciler.rollout.Decision;
-import dev.ensembled.reconciler.rollout.DueBackup;
-import dev.ensembled.reconciler.rollout.Gate;
 import dev.ensembled.reconciler.rollout.Rollout;
-import dev.ensembled.reconciler.rollout.StartPermits;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.DataStep;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.decision.StatusStep;
+import dev.ensembled.reconciler.rollout.decision.Step;
+import dev.ensembled.reconciler.rollout.lifecycle.DueBackup;
+import dev.ensembled.reconciler.rollout.membership.StartPermits;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.RolloutStatus;
@@ -315,28 +317,28 @@ public final class ReconcileCycle {
 
             /** The report that follows each step writes the status. */
             @Override
-            public Outcome visit(Step.OfStatus recorded) {
+            public Outcome visit(StatusStep recorded) {
                 return new Outcome.Applied();
             }
 
             @Override
-            public Outcome visit(Step.RunSanityTest test) {
+            public Outcome visit(DataStep.RunSanityTest test) {
                 return sanityTest.writeAndReadBack(
                         desired.id(), observed.addressOf(test.writer()), observed.addressOf(test.reader()));
             }
 
             @Override
-            public Outcome visit(Step.BackUp backup) {
+            public Outcome visit(DataStep.BackUp backup) {
                 return backups.begin(desired, observed, backup);
             }
 
             @Override
-            public Outcome visit(Step.CheckBackup check) {
+            public Outcome visit(DataStep.CheckBackup check) {
                 return backups.begin(desired, observed, check);
             }
 
             @Override
-            public Outcome visit(Step.FillVolumes filling) {
+            public Outcome visit(DataStep.FillVolumes filling) {
                 return backups.begin(desired, observed, filling);
             }
         });

@@ -2,7 +2,7 @@ package dev.ensembled.reconciler.cycle;
 
 import dev.ensembled.reconciler.cycle.ReconcileCycle.Attempt;
 import dev.ensembled.reconciler.observed.Rejections.Rejected;
-import dev.ensembled.reconciler.rollout.Rebalancing;
+import dev.ensembled.reconciler.rollout.decision.Step;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import dev.ensembled.reconciler.state.PerEnsemble;
 import java.time.Duration;
@@ -49,7 +49,7 @@ final class RejectedSteps {
         attempt.outcome().rejection().ifPresent(rejection -> {
             Instant since = steps.containsKey(step) ? steps.get(step).since() : attempt.ended();
             // Nothing waits for a rebalancing, and a policy against evictions is usually meant to stay.
-            Instant retry = step.equals(Rebalancing.STEP_KEY)
+            Instant retry = step.equals(Step.REBALANCE_KEY)
                     ? attempt.ended().plus(ensemble.spec().rollout().progressDeadline())
                     : retryAt(since, attempt);
             steps.put(

@@ -1,6 +1,6 @@
 package dev.ensembled.reconciler.cycle;
 
-import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.decision.Gate;
 
 /** An external system could not be reached or prevented the call; the same call may work later. */
 public class RetryLaterException extends RuntimeException {

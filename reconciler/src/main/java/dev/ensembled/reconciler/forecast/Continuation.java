@@ -2,7 +2,7 @@ package dev.ensembled.reconciler.forecast;
 
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Revision;
-import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.decision.Gate;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.ensembled.reconciler.forecast;
 
-import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.decision.Gate;
 
 /** How a forecast ends. */
 public sealed interface Ending {

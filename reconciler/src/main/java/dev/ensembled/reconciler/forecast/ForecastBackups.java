@@ -6,7 +6,7 @@ import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Backups;
 import dev.ensembled.reconciler.observed.Backups.Filling;
 import dev.ensembled.reconciler.observed.Observed;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.DataStep;
 import dev.ensembled.reconciler.spec.model.Backup;
 import dev.ensembled.reconciler.spec.model.BackupStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
@@ -30,7 +30,7 @@ final class ForecastBackups implements BackupJobs {
     }
 
     @Override
-    public Outcome begin(Desired desired, Observed observed, Step.BackUp step) {
+    public Outcome begin(Desired desired, Observed observed, DataStep.BackUp step) {
         Backup backup = new Backup(
                 clock.instant().toString(),
                 null,
@@ -46,13 +46,13 @@ final class ForecastBackups implements BackupJobs {
     }
 
     @Override
-    public Outcome begin(Desired desired, Observed observed, Step.CheckBackup step) {
+    public Outcome begin(Desired desired, Observed observed, DataStep.CheckBackup step) {
         filling = new Filling(Filling.State.CHECKED, "");
         return new Outcome.Applied();
     }
 
     @Override
-    public Outcome begin(Desired desired, Observed observed, Step.FillVolumes step) {
+    public Outcome begin(Desired desired, Observed observed, DataStep.FillVolumes step) {
         filling = new Filling(Filling.State.DONE, "");
         return new Outcome.Applied();
     }

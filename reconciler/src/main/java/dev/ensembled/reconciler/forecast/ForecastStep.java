@@ -1,8 +1,8 @@
 package dev.ensembled.reconciler.forecast;
 
 import dev.ensembled.reconciler.observed.Server.Role;
-import dev.ensembled.reconciler.rollout.Gate;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.decision.Step;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.ensembled.reconciler.forecast;
 
 import dev.ensembled.reconciler.observed.Observed;
-import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.decision.Gate;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import dev.ensembled.reconciler.spec.model.Requests;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;

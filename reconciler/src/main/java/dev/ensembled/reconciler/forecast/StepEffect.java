@@ -16,9 +16,11 @@ import dev.ensembled.reconciler.observed.Revisions.Unreleased;
 import dev.ensembled.reconciler.observed.Server;
 import dev.ensembled.reconciler.observed.Volume;
 import dev.ensembled.reconciler.observed.Volume.Origin;
-import dev.ensembled.reconciler.rollout.Situation;
-import dev.ensembled.reconciler.rollout.Step;
-import dev.ensembled.reconciler.rollout.Stop;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
+import dev.ensembled.reconciler.rollout.decision.Step;
+import dev.ensembled.reconciler.rollout.lifecycle.Stop;
+import dev.ensembled.reconciler.rollout.situation.Situation;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +47,7 @@ record StepEffect(Observed observed, Desired desired, Revision wanted, Instant n
     private static final int CLIENT_PORT = 2181;
 
     @Override
-    public Observed visit(Step.Apply step) {
+    public Observed visit(EnsembleStep.Apply step) {
         int replicas = Math.max(step.replicas(), observed.replicas().count());
         Optional<Unreleased> unreleased = observed.revisions().unreleased();
         boolean holds = unreleased.isPresent() && !step.releases();
@@ -78,7 +80,7 @@ record StepEffect(Observed observed, Desired desired, Revision wanted, Instant n
     }
 
     /** The release no longer has to apply what this step has applied, except for the pod template. */
-    private Unreleased afterOthers(Unreleased pending, Step.Apply step) {
+    private Unreleased afterOthers(Unreleased pending, EnsembleStep.Apply step) {
         List<String> applied = step.objects().stream().map(ObjectState::label).toList();
         return new Unreleased(
                 pending.revision(),
@@ -88,7 +90,7 @@ record StepEffect(Observed observed, Desired desired, Revision wanted, Instant n
     }
 
     @Override
-    public Observed visit(Step.Withdraw step) {
+    public Observed visit(EnsembleStep.Withdraw step) {
         List<ObjectState> objects = observed.objects().stream()
                 .map(object -> object.isWorkload() ? inState(object, State.OUTDATED) : object)
                 .toList();
@@ -98,7 +100,7 @@ record StepEffect(Observed observed, Desired desired, Revision wanted, Instant n
         return observed.withRevisions(new Revisions(Optional.of(step.to()), Optional.of(pending), Optional.empty()));
     }
 
-    private List<ObjectState> applied(List<ObjectState> objects, Step.Apply step, boolean isReleased) {
+    private List<ObjectState> applied(List<ObjectState> objects, EnsembleStep.Apply step, boolean isReleased) {
         boolean claimsGrow = isReleased
                 && observed.volumes().stream()
                         .anyMatch(volume -> isKept(volume) && volume.requestedBytes() < bytes(volume));
@@ -151,7 +153,7 @@ record StepEffect(Observed observed, Desired desired, Revision wanted, Instant n
     }
 
     @Override
-    public Observed visit(Step.PermitStart step) {
+    public Observed visit(MemberStep.PermitStart step) {
         Observed permitted = observed.withMembers(replaced(
                 step.member(),
                 member -> new Member(
@@ -177,13 +179,13 @@ record StepEffect(Observed observed, Desired desired, Revision wanted, Instant n
     }
 
     @Override
-    public Observed visit(Step.Reconfigure step) {
+    public Observed visit(EnsembleStep.Reconfigure step) {
         Membership committed = step.to().committedAs(step.from().version() + 1);
         return observed.withMembers(new Servers(desired, now).elected(observed.members(), committed));
     }
 
     @Override
-    public Observed visit(Step.ScaleDown step) {
+    public Observed visit(EnsembleStep.ScaleDown step) {
         List<Member> remaining = observed.members().stream()
                 .filter(member -> desired.replicasUpTo(member.id()) <= step.replicas())
                 .toList();
@@ -193,7 +195,7 @@ record StepEffect(Observed observed, Desired desired, Revision wanted, Instant n
     }
 
     @Override
-    public Observed visit(Step.Expand step) {
+    public Observed visit(EnsembleStep.Expand step) {
         return observed.withVolumes(observed.volumes().stream()
                 .map(volume -> volume.claim().equals(step.volume().claim())
                         ? Volume.of(volume.claim(), volume.template(), volume.member(), step.bytes(), step.bytes())
@@ -202,7 +204,7 @@ record StepEffect(Observed observed, Desired desired, Revision wanted, Instant n
     }
 
     @Override
-    public Observed visit(Step.RecreateStatefulSet step) {
+    public Observed visit(EnsembleStep.RecreateStatefulSet step) {
         Observed recreated = observed.withObjects(observed.objects().stream()
                         .map(object -> object.state() == State.LAGGING ? inState(object, State.CURRENT) : object)
                         .toList())
@@ -215,32 +217,32 @@ record StepEffect(Observed observed, Desired desired, Revision wanted, Instant n
     }
 
     @Override
-    public Observed visit(Step.CreateChroot step) {
+    public Observed visit(EnsembleStep.CreateChroot step) {
         return observed;
     }
 
     @Override
-    public Observed visit(Step.Snapshot step) {
+    public Observed visit(MemberStep.Snapshot step) {
         return observed;
     }
 
     @Override
-    public Observed visit(Step.Restart step) {
+    public Observed visit(MemberStep.Restart step) {
         return restarted(step.member());
     }
 
     @Override
-    public Observed visit(Step.ReplaceVolumes step) {
+    public Observed visit(MemberStep.ReplaceVolumes step) {
         return withBlankDisk(step.member());
     }
 
     @Override
-    public Observed visit(Step.Rebuild step) {
+    public Observed visit(MemberStep.Rebuild step) {
         return withBlankDisk(step.member());
     }
 
     @Override
-    public Observed visit(Step.CreatePod step) {
+    public Observed visit(MemberStep.CreatePod step) {
         Replicas replicas = observed.replicas();
         Set<Integer> others = new TreeSet<>(replicas.incomplete());
         others.remove(step.member());
@@ -274,7 +276,7 @@ record StepEffect(Observed observed, Desired desired, Revision wanted, Instant n
     }
 
     @Override
-    public Observed visit(Step.Replace step) {
+    public Observed visit(MemberStep.Replace step) {
         return restarted(step.member());
     }
 

@@ -1,9 +1,9 @@
 package dev.ensembled.reconciler.history;
 
 import dev.ensembled.reconciler.observed.Observed;
-import dev.ensembled.reconciler.rollout.Gate;
-import dev.ensembled.reconciler.rollout.Step;
-import dev.ensembled.reconciler.rollout.WaitsFor;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.decision.Step;
+import dev.ensembled.reconciler.rollout.decision.WaitsFor;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;

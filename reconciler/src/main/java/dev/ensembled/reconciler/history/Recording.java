@@ -3,7 +3,7 @@ package dev.ensembled.reconciler.history;
 import dev.ensembled.reconciler.history.RecordedCycle.Held;
 import dev.ensembled.reconciler.history.RecordedCycle.Taken;
 import dev.ensembled.reconciler.observed.Revision;
-import dev.ensembled.reconciler.rollout.StepKind;
+import dev.ensembled.reconciler.rollout.decision.StepKind;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

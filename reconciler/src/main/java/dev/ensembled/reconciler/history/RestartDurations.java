@@ -1,7 +1,7 @@
 package dev.ensembled.reconciler.history;
 
 import dev.ensembled.reconciler.observed.Server.Role;
-import dev.ensembled.reconciler.rollout.StepKind;
+import dev.ensembled.reconciler.rollout.decision.StepKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

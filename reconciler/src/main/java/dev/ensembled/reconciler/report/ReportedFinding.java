@@ -1,6 +1,6 @@
 package dev.ensembled.reconciler.report;
 
-import dev.ensembled.reconciler.rollout.FaultTolerance;
+import dev.ensembled.reconciler.rollout.change.FaultTolerance;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
 import dev.ensembled.reconciler.spec.model.SafeText;

@@ -1,10 +1,19 @@
 package dev.ensembled.reconciler.rollout;
 
 import dev.ensembled.reconciler.desired.Desired;
-import dev.ensembled.reconciler.observed.Instance;
-import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Observed;
-import dev.ensembled.reconciler.plan.Plan.OutdatedMember;
+import dev.ensembled.reconciler.rollout.change.Change;
+import dev.ensembled.reconciler.rollout.change.Release;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.lifecycle.DueBackup;
+import dev.ensembled.reconciler.rollout.lifecycle.Restoration;
+import dev.ensembled.reconciler.rollout.lifecycle.Rollback;
+import dev.ensembled.reconciler.rollout.lifecycle.Stop;
+import dev.ensembled.reconciler.rollout.repair.MissingPods;
+import dev.ensembled.reconciler.rollout.repair.Repair;
+import dev.ensembled.reconciler.rollout.situation.Bootstrap;
+import dev.ensembled.reconciler.rollout.situation.Rejection;
+import dev.ensembled.reconciler.rollout.situation.Situation;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -35,11 +44,11 @@ public final class Rollout {
         return next(Situation.of(desired, observed, now));
     }
 
-    static Decision next(Situation situation) {
+    public static Decision next(Situation situation) {
         Decision decision = MissingPods.next(situation)
                 .or(() -> Rollback.next(situation))
                 .or(() -> Restoration.cancelled(situation))
-                .or(() -> Stop.next(situation))
+                .or(() -> Stop.next(situation, Change::prepare))
                 .or(() -> begin(situation))
                 .or(() -> Change.prepare(situation))
                 .or(() -> Restoration.next(situation))
@@ -65,12 +74,5 @@ public final class Rollout {
         return doesNotExist
                 ? Optional.of(Bootstrap.begin(situation, "the ensemble does not exist yet"))
                 : Optional.empty();
-    }
-
-    static Decision restart(OutdatedMember outdated, String reason) {
-        Instance instance = outdated.instance();
-        Member member = outdated.member();
-        return new Decision.Act(
-                new Step.Restart(member.id(), instance, member.leads(), outdated.reasons()), "member " + reason);
     }
 }

@@ -2,7 +2,7 @@ package dev.ensembled.reconciler.cycle;
 
 import dev.ensembled.reconciler.Scene;
 import dev.ensembled.reconciler.SetClock;
-import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.decision.Gate;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.RolloutStatus;
 import java.util.Optional;

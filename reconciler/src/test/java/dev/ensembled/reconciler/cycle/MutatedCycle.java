@@ -2,7 +2,7 @@ package dev.ensembled.reconciler.cycle;
 
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Observed;
-import dev.ensembled.reconciler.rollout.Decision;
+import dev.ensembled.reconciler.rollout.decision.Decision;
 import java.time.Clock;
 import java.time.Instant;
 

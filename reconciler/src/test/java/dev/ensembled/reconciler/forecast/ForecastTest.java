@@ -11,9 +11,9 @@ import dev.ensembled.reconciler.observed.Server.Role;
 import dev.ensembled.reconciler.observed.Volume;
 import dev.ensembled.reconciler.observed.Volume.Origin;
 import dev.ensembled.reconciler.plan.RestartReason;
-import dev.ensembled.reconciler.rollout.Gate;
-import dev.ensembled.reconciler.rollout.Step;
-import dev.ensembled.reconciler.rollout.StepKind;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
+import dev.ensembled.reconciler.rollout.decision.StepKind;
 import dev.ensembled.reconciler.spec.model.BackupStatus;
 import dev.ensembled.reconciler.spec.model.Requests;
 import dev.ensembled.reconciler.spec.model.RolloutSpec.Approval;
@@ -94,7 +94,7 @@ class ForecastTest {
                 .extracting(ForecastStep::role)
                 .extracting(role -> role.orElse(null))
                 .containsExactly(null, Role.OBSERVER, Role.FOLLOWER, Role.FOLLOWER, Role.LEADER);
-        assertThat(((Step.Restart) steps(forecast).get(1).step()).reasons())
+        assertThat(((MemberStep.Restart) steps(forecast).get(1).step()).reasons())
                 .containsExactly(RestartReason.CONFIG_CHANGED);
     }
 

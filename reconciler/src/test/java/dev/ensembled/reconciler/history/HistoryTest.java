@@ -9,8 +9,11 @@ import dev.ensembled.reconciler.history.RecordedStep.State;
 import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.ObjectState;
 import dev.ensembled.reconciler.plan.RestartReason;
-import dev.ensembled.reconciler.rollout.Gate;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.DataStep;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
+import dev.ensembled.reconciler.rollout.decision.Step;
 import dev.ensembled.reconciler.spec.model.FieldChange;
 import java.time.Duration;
 import java.time.Instant;
@@ -72,7 +75,7 @@ class HistoryTest {
         taken(Scene.of(3, 1).wanting("new"), restart(4, false));
         taken(
                 Scene.of(3, 1).wanting("new").member(3).crashed().scene(),
-                new Step.Replace(3, instance(3), List.of(RestartReason.IMAGE_CHANGED)));
+                new MemberStep.Replace(3, instance(3), List.of(RestartReason.IMAGE_CHANGED)));
 
         assertThat(steps()).extracting(RecordedStep::role).containsExactly("leader", "observer", null);
         assertThat(steps())
@@ -103,7 +106,7 @@ class HistoryTest {
         generation++;
         taken(
                 rolling().member(2).uid("other").crashed().scene(),
-                new Step.Replace(2, instance(2), List.of(RestartReason.IMAGE_CHANGED)));
+                new MemberStep.Replace(2, instance(2), List.of(RestartReason.IMAGE_CHANGED)));
         seconds(5);
         waits(rolling().member(2).uid("third").scene());
 
@@ -125,7 +128,7 @@ class HistoryTest {
 
     @Test
     void anyOtherStepHasEndedWhenItWasTaken() {
-        Step apply = new Step.Apply(
+        Step apply = new EnsembleStep.Apply(
                 List.of(new ObjectState("Service", "kafka", ObjectState.State.DRIFTED, List.of(), "")), 3, 1, true);
         taken(Scene.of(3), apply);
 
@@ -141,10 +144,10 @@ class HistoryTest {
 
     @Test
     void onlyTheLastBackupIsRecorded() {
-        taken(Scene.of(3), new Step.Apply(List.of(), 3, 1, true));
+        taken(Scene.of(3), new EnsembleStep.Apply(List.of(), 3, 1, true));
         for (int day = 0; day < 3; day++) {
             seconds(86_400);
-            taken(Scene.of(3), new Step.BackUp(Optional.empty(), Optional.empty()));
+            taken(Scene.of(3), new DataStep.BackUp(Optional.empty(), Optional.empty()));
         }
 
         assertThat(history.commits().get(0).steps()).hasSize(2);
@@ -158,7 +161,7 @@ class HistoryTest {
     void sanityTestsAreNotRecordedAndEndAHold() {
         held(Scene.of(3), Gate.SANITY_TEST, true);
         seconds(5);
-        taken(Scene.of(3), new Step.RunSanityTest(3, 2, "f00"));
+        taken(Scene.of(3), new DataStep.RunSanityTest(3, 2, "f00"));
 
         assertThat(steps()).isEmpty();
         assertThat(holds()).singleElement().satisfies(hold -> assertThat(hold.until())
@@ -217,7 +220,7 @@ class HistoryTest {
         done(Scene.of(3).member(2).uid("other").scene());
         assertThat(history).isSameAs(done);
 
-        taken(Scene.of(3), new Step.Apply(List.of(), 3, 1, true));
+        taken(Scene.of(3), new EnsembleStep.Apply(List.of(), 3, 1, true));
         seconds(10);
         done(Scene.of(3).member(2).uid("other").scene());
 
@@ -252,7 +255,7 @@ class HistoryTest {
         held(rolling(), Gate.APPROVAL, false);
         Optional<RecordedChanges> recorded = changes;
         changes = Optional.empty();
-        taken(rolling(), new Step.RunSanityTest(1, 2, "f00"));
+        taken(rolling(), new DataStep.RunSanityTest(1, 2, "f00"));
 
         assertThat(history.newest().map(RecordedCommit::changes)).isEqualTo(recorded);
     }
@@ -346,7 +349,7 @@ class HistoryTest {
     @Test
     void aSingleCommitIsBoundedToo() {
         for (int step = 0; step < 500; step++) {
-            taken(Scene.of(3), new Step.Apply(List.of(), step, 1, true));
+            taken(Scene.of(3), new EnsembleStep.Apply(List.of(), step, 1, true));
             seconds(1);
         }
 
@@ -362,7 +365,7 @@ class HistoryTest {
     }
 
     private static Step restart(int member, boolean leader) {
-        return new Step.Restart(member, instance(member), leader, List.of(RestartReason.CONFIG_CHANGED));
+        return new MemberStep.Restart(member, instance(member), leader, List.of(RestartReason.CONFIG_CHANGED));
     }
 
     private static Instance instance(int member) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ensembled.reconciler.Scene;
 import dev.ensembled.reconciler.history.RecordedStep.State;
 import dev.ensembled.reconciler.observed.Server.Role;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +56,7 @@ class RestartDurationsTest {
 
     @Test
     void aRestartIsRecordedUnderTheKindThatIsLookedFor() {
-        Step.Restart restart = new Step.Restart(
+        MemberStep.Restart restart = new MemberStep.Restart(
                 1, Scene.of(3).observed().members().get(0).instance().orElseThrow(), true, List.of());
 
         assertThat(restart.kind()).hasToString("RestartingMember");

@@ -6,11 +6,12 @@ import dev.ensembled.reconciler.Scene;
 import dev.ensembled.reconciler.observed.Instance.Problem;
 import dev.ensembled.reconciler.observed.ObjectState;
 import dev.ensembled.reconciler.observed.ObjectState.State;
-import dev.ensembled.reconciler.rollout.Decision;
-import dev.ensembled.reconciler.rollout.Decision.Act;
-import dev.ensembled.reconciler.rollout.Gate;
 import dev.ensembled.reconciler.rollout.Rollout;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.DataStep;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.Decision.Act;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.decision.Gate;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import java.util.List;
 import java.util.Optional;
@@ -63,7 +64,7 @@ class EventsTest {
                 new ObjectState("Service", "kafka", State.DRIFTED, List.of("spec.ports", "spec.type"), "kubectl-edit"),
                 new ObjectState("PodDisruptionBudget", "kafka", State.DRIFTED, List.of(), ""));
 
-        assertThat(Events.ofStep(new Step.Apply(objects, 3, 1, true)))
+        assertThat(Events.ofStep(new EnsembleStep.Apply(objects, 3, 1, true)))
                 .containsExactly(
                         new EnsembleEvent(false, "Applied", "applied ConfigMap/new"),
                         new EnsembleEvent(
@@ -75,7 +76,7 @@ class EventsTest {
 
     @Test
     void passedSanityTestIsNoEvent() {
-        assertThat(Events.ofStep(new Step.RunSanityTest(1, 2, "f"))).isEmpty();
+        assertThat(Events.ofStep(new DataStep.RunSanityTest(1, 2, "f"))).isEmpty();
     }
 
     @Test

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ensembled.reconciler.Scene;
 import dev.ensembled.reconciler.report.StatusReport;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.Gate;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.RolloutStatus;
 import java.time.Instant;
 import java.util.Optional;
@@ -18,14 +20,14 @@ import java.util.TreeSet;
  * @param stalls whether a person must act
  * @param shown the gate and the reason in the status
  */
-record ClosedGate(String gate, String title, boolean stalls, RolloutStatus shown) {
+public record ClosedGate(String gate, String title, boolean stalls, RolloutStatus shown) {
 
     /** The gate that the status shows in this scene. */
-    static ClosedGate of(String title, Scene scene) {
+    public static ClosedGate of(String title, Scene scene) {
         return of(title, scene, Scene.NOW);
     }
 
-    static ClosedGate of(String title, Scene scene, Instant now) {
+    public static ClosedGate of(String title, Scene scene, Instant now) {
         return decided(title, scene, Rollout.next(scene.desired(), scene.observed(), now));
     }
 

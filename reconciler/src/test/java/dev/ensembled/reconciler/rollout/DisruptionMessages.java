@@ -2,6 +2,9 @@ package dev.ensembled.reconciler.rollout;
 
 import dev.ensembled.reconciler.Scene;
 import dev.ensembled.reconciler.observed.Volume.Origin;
+import dev.ensembled.reconciler.rollout.change.VolumeReplacementTest;
+import dev.ensembled.reconciler.rollout.lifecycle.StopTest;
+import dev.ensembled.reconciler.rollout.situation.Situation;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.MemberStatus;
 import dev.ensembled.reconciler.spec.model.Requests;

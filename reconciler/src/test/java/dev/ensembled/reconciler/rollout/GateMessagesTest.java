@@ -3,6 +3,8 @@ package dev.ensembled.reconciler.rollout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ensembled.reconciler.Golden;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.repair.HungMemberTest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;

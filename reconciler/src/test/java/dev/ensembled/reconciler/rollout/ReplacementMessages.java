@@ -3,6 +3,8 @@ package dev.ensembled.reconciler.rollout;
 import dev.ensembled.reconciler.Scene;
 import dev.ensembled.reconciler.observed.Instance.Problem;
 import dev.ensembled.reconciler.observed.Volume.Origin;
+import dev.ensembled.reconciler.rollout.change.VolumeReplacementTest;
+import dev.ensembled.reconciler.rollout.repair.Evidence;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Memory;
 import java.time.Instant;
 import java.util.List;

@@ -7,19 +7,25 @@ import dev.ensembled.reconciler.Scene;
 import dev.ensembled.reconciler.observed.Instance.Disk;
 import dev.ensembled.reconciler.observed.ObjectState.State;
 import dev.ensembled.reconciler.observed.Server.Role;
-import dev.ensembled.reconciler.rollout.Decision.Act;
+import dev.ensembled.reconciler.rollout.decision.DataStep;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.Decision.Act;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
+import dev.ensembled.reconciler.rollout.decision.Step;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The numbered steps of {@link Rollout}. */
-class RolloutTest {
+public class RolloutTest {
 
-    static Decision decide(Scene scene) {
+    public static Decision decide(Scene scene) {
         return Rollout.next(scene.desired(), scene.observed(), Scene.NOW);
     }
 
-    static Step stepOf(Scene scene) {
+    public static Step stepOf(Scene scene) {
         return assertThat(decide(scene)).asInstanceOf(type(Act.class)).actual().step();
     }
 
@@ -49,7 +55,7 @@ class RolloutTest {
         Scene scene =
                 Scene.of(3).object("Service", State.DRIFTED).member(2).unknown().scene();
 
-        assertThat(stepOf(scene)).isInstanceOf(Step.Apply.class);
+        assertThat(stepOf(scene)).isInstanceOf(EnsembleStep.Apply.class);
     }
 
     @Test
@@ -75,7 +81,7 @@ class RolloutTest {
                 .member(3)
                 .refusing(Disk.BLANK)
                 .scene();
-        assertThat(stepOf(lost)).isInstanceOf(Step.Reconfigure.class);
+        assertThat(stepOf(lost)).isInstanceOf(EnsembleStep.Reconfigure.class);
     }
 
     @Test
@@ -86,7 +92,7 @@ class RolloutTest {
                 .isEqualTo(new Decision.Stalled(Gate.USERS, reason));
         Scene lost =
                 Scene.of(3).usersRefused(reason).member(3).refusing(Disk.BLANK).scene();
-        assertThat(stepOf(lost)).isInstanceOf(Step.Reconfigure.class);
+        assertThat(stepOf(lost)).isInstanceOf(EnsembleStep.Reconfigure.class);
     }
 
     @Test
@@ -101,7 +107,7 @@ class RolloutTest {
     void newInstancesAreTestedThroughTheNewestBeforeTheNextStep() {
         Scene scene = Scene.of(3).neverTested();
 
-        Step.RunSanityTest verify = (Step.RunSanityTest) stepOf(scene);
+        DataStep.RunSanityTest verify = (DataStep.RunSanityTest) stepOf(scene);
 
         assertThat(verify.writer()).isEqualTo(3);
         assertThat(verify.reader()).isEqualTo(2);
@@ -110,7 +116,8 @@ class RolloutTest {
 
     @Test
     void ensembleOfOneIsTestedThroughItsOnlyMember() {
-        Step.RunSanityTest verify = (Step.RunSanityTest) stepOf(Scene.of(1).neverTested());
+        DataStep.RunSanityTest verify =
+                (DataStep.RunSanityTest) stepOf(Scene.of(1).neverTested());
 
         assertThat(List.of(verify.writer(), verify.reader())).containsExactly(1, 1);
     }
@@ -125,7 +132,7 @@ class RolloutTest {
                 .uid("another life")
                 .scene();
 
-        assertThat(stepOf(after)).isInstanceOf(Step.RunSanityTest.class);
+        assertThat(stepOf(after)).isInstanceOf(DataStep.RunSanityTest.class);
     }
 
     @Test
@@ -144,7 +151,7 @@ class RolloutTest {
         List<String> roll = new ArrayList<>();
 
         for (int i = 0; i < 5; i++) {
-            Step.Restart restart = (Step.Restart) stepOf(scene);
+            MemberStep.Restart restart = (MemberStep.Restart) stepOf(scene);
             roll.add(restart.describe());
             assertThat(restart.reasons()).hasToString("[CONFIG_CHANGED]");
             assertThat(restart.instance().uid()).isEqualTo("uid-" + restart.member());

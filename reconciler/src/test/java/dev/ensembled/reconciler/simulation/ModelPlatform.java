@@ -8,9 +8,11 @@ import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Member.HostPort;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.plan.Plan;
-import dev.ensembled.reconciler.rollout.Gate;
-import dev.ensembled.reconciler.rollout.Step;
-import dev.ensembled.reconciler.rollout.StepKind;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
+import dev.ensembled.reconciler.rollout.decision.Step;
+import dev.ensembled.reconciler.rollout.decision.StepKind;
 import dev.ensembled.reconciler.simulation.check.HistoryChecker;
 import dev.ensembled.reconciler.simulation.check.Oracle;
 import dev.ensembled.reconciler.simulation.history.EventType;
@@ -90,7 +92,7 @@ final class ModelPlatform implements Platform, SanityTest {
         }
         return next.accept(new Step.PlatformVisitor<Outcome, RuntimeException>() {
             @Override
-            public Outcome visit(Step.Apply step) {
+            public Outcome visit(EnsembleStep.Apply step) {
                 ModelTemplate wanted = cluster.api.fresh().templateFor(ModelTemplate.of(desired.spec()));
                 if (applies(step, "PodDisruptionBudget")) {
                     cluster.api.applyBudget(Math.min(desired.spec().budget().maxUnavailable(), step.tolerated()));
@@ -102,7 +104,7 @@ final class ModelPlatform implements Platform, SanityTest {
             }
 
             @Override
-            public Outcome visit(Step.Withdraw step) {
+            public Outcome visit(EnsembleStep.Withdraw step) {
                 Optional<ModelTemplate> tested = cluster.members.stream()
                         .map(member -> member.template)
                         .filter(template -> template.id().equals(step.to().id()))
@@ -118,17 +120,17 @@ final class ModelPlatform implements Platform, SanityTest {
             }
 
             @Override
-            public Outcome visit(Step.PermitStart step) {
+            public Outcome visit(MemberStep.PermitStart step) {
                 return permit(step);
             }
 
             @Override
-            public Outcome visit(Step.Reconfigure step) {
+            public Outcome visit(EnsembleStep.Reconfigure step) {
                 return reconfigure(step);
             }
 
             @Override
-            public Outcome visit(Step.ScaleDown step) {
+            public Outcome visit(EnsembleStep.ScaleDown step) {
                 oracle.beforeScaleDown(step);
                 cluster.trace("ensembled scales down to " + step.replicas() + " replicas");
                 cluster.api.scale(step.replicas());
@@ -136,7 +138,7 @@ final class ModelPlatform implements Platform, SanityTest {
             }
 
             @Override
-            public Outcome visit(Step.Expand step) {
+            public Outcome visit(EnsembleStep.Expand step) {
                 oracle.beforeExpand(step);
                 if (cluster.api.rejects(EventType.REJECT_EXPANSION)) {
                     return rejected("the expansion");
@@ -147,14 +149,14 @@ final class ModelPlatform implements Platform, SanityTest {
             }
 
             @Override
-            public Outcome visit(Step.RecreateStatefulSet step) {
+            public Outcome visit(EnsembleStep.RecreateStatefulSet step) {
                 cluster.api.recreateStatefulSet(
                         ModelTemplate.of(desired.spec()), store.pushedSpec().bytes());
                 return new Outcome.Applied();
             }
 
             @Override
-            public Outcome visit(Step.CreateChroot step) {
+            public Outcome visit(EnsembleStep.CreateChroot step) {
                 if (failing(step.leader(), step.leader()).isPresent()) {
                     return new Outcome.Blocked(Gate.CHROOT, "no answer");
                 }
@@ -163,19 +165,19 @@ final class ModelPlatform implements Platform, SanityTest {
             }
 
             @Override
-            public Outcome visit(Step.Snapshot step) {
+            public Outcome visit(MemberStep.Snapshot step) {
                 oracle.snapshotTaken(step);
                 return new Outcome.Applied();
             }
 
             @Override
-            public Outcome visit(Step.ReplaceVolumes step) {
+            public Outcome visit(MemberStep.ReplaceVolumes step) {
                 if (!step.retained().isEmpty()) {
                     return new Outcome.Blocked(Gate.VOLUME_REPLACEMENT, "the old volumes would be deleted");
                 }
                 ModelMember member = cluster.member(step.member());
                 Outcome evicted = restart(
-                        new Step.Restart(step.member(), step.instance(), step.leader(), step.reasons()),
+                        new MemberStep.Restart(step.member(), step.instance(), step.leader(), step.reasons()),
                         Plan.of(desired, observed));
                 if (evicted.isApplied()) {
                     oracle.nodes.beforeMove(member);
@@ -186,7 +188,7 @@ final class ModelPlatform implements Platform, SanityTest {
             }
 
             @Override
-            public Outcome visit(Step.Rebuild step) {
+            public Outcome visit(MemberStep.Rebuild step) {
                 ModelMember member = cluster.member(step.member());
                 oracle.beforeRebuild(member);
                 cluster.trace("ensembled rebuilds member " + member.id);
@@ -196,24 +198,24 @@ final class ModelPlatform implements Platform, SanityTest {
             }
 
             @Override
-            public Outcome visit(Step.Restart step) {
+            public Outcome visit(MemberStep.Restart step) {
                 return restart(step, Plan.of(desired, observed));
             }
 
             @Override
-            public Outcome visit(Step.CreatePod step) {
+            public Outcome visit(MemberStep.CreatePod step) {
                 return createPod(cluster.member(step.member()));
             }
 
             @Override
-            public Outcome visit(Step.Replace step) {
+            public Outcome visit(MemberStep.Replace step) {
                 return replace(step);
             }
         });
     }
 
     /** As on Kubernetes, the other objects are applied although one is rejected. */
-    private Outcome apply(ModelTemplate template, Step.Apply step) {
+    private Outcome apply(ModelTemplate template, EnsembleStep.Apply step) {
         Optional<ModelTemplate> before = cluster.api.template();
         if (before.isPresent() && !before.get().equals(template)) {
             oracle.beforeRelease(template);
@@ -231,7 +233,7 @@ final class ModelPlatform implements Platform, SanityTest {
                 : new Outcome.Applied();
     }
 
-    private static boolean applies(Step.Apply step, String kind) {
+    private static boolean applies(EnsembleStep.Apply step, String kind) {
         return step.objects().stream().anyMatch(object -> object.kind().equals(kind));
     }
 
@@ -252,7 +254,7 @@ final class ModelPlatform implements Platform, SanityTest {
         return new Outcome.Blocked(Gate.REFUSED_BY_API, what + " is rejected");
     }
 
-    private Outcome permit(Step.PermitStart step) {
+    private Outcome permit(MemberStep.PermitStart step) {
         oracle.beforePermit(step);
         ModelMember member = cluster.member(step.member());
         if (!isSame(member, step.instance())) {
@@ -274,7 +276,7 @@ final class ModelPlatform implements Platform, SanityTest {
         }
     }
 
-    private Outcome reconfigure(Step.Reconfigure step) {
+    private Outcome reconfigure(EnsembleStep.Reconfigure step) {
         oracle.beforeReconfigure(step);
         cluster.trace("ensembled reconfigures: " + step.describe());
         if (!store.acceptsPassword(cluster.member(step.leader().port()))) {
@@ -291,7 +293,7 @@ final class ModelPlatform implements Platform, SanityTest {
         };
     }
 
-    private Outcome restart(Step.Restart step, Plan plan) {
+    private Outcome restart(MemberStep.Restart step, Plan plan) {
         ModelMember member = cluster.member(step.member());
         oracle.beforeRestart(step, plan);
         if (!member.exists || !member.uid().equals(step.instance().uid())) {
@@ -311,7 +313,7 @@ final class ModelPlatform implements Platform, SanityTest {
         return new Outcome.Applied();
     }
 
-    private Outcome replace(Step.Replace step) {
+    private Outcome replace(MemberStep.Replace step) {
         ModelMember member = cluster.member(step.member());
         oracle.beforeReplace(step);
         if (!isSame(member, step.instance())) {

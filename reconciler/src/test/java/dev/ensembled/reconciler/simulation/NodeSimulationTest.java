@@ -7,7 +7,7 @@ import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Topology;
 import dev.ensembled.reconciler.observed.Topology.LostNode;
 import dev.ensembled.reconciler.observed.Topology.Node;
-import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.decision.Gate;
 import dev.ensembled.reconciler.simulation.history.Event;
 import dev.ensembled.reconciler.simulation.history.EventType;
 import dev.ensembled.reconciler.simulation.history.History;

@@ -1,6 +1,6 @@
 package dev.ensembled.reconciler.simulation;
 
-import dev.ensembled.reconciler.rollout.Decision;
+import dev.ensembled.reconciler.rollout.decision.Decision;
 import dev.ensembled.reconciler.simulation.check.BudgetChecker;
 import dev.ensembled.reconciler.simulation.check.FinalStateChecker;
 import dev.ensembled.reconciler.simulation.check.ForecastChecker;

@@ -2,11 +2,11 @@ package dev.ensembled.reconciler.simulation.check;
 
 import dev.ensembled.reconciler.observed.Instance.Phase;
 import dev.ensembled.reconciler.observed.Membership;
-import dev.ensembled.reconciler.rollout.Decision;
-import dev.ensembled.reconciler.rollout.Decision.Stalled;
-import dev.ensembled.reconciler.rollout.Decision.Wait;
-import dev.ensembled.reconciler.rollout.Gate;
-import dev.ensembled.reconciler.rollout.Release;
+import dev.ensembled.reconciler.rollout.change.Release;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.Decision.Stalled;
+import dev.ensembled.reconciler.rollout.decision.Decision.Wait;
+import dev.ensembled.reconciler.rollout.decision.Gate;
 import dev.ensembled.reconciler.simulation.history.EventType;
 import dev.ensembled.reconciler.simulation.history.History;
 import dev.ensembled.reconciler.simulation.model.ModelCluster;

@@ -7,8 +7,10 @@ import dev.ensembled.reconciler.forecast.Ending;
 import dev.ensembled.reconciler.forecast.Forecast;
 import dev.ensembled.reconciler.forecast.ForecastStep;
 import dev.ensembled.reconciler.observed.Observed;
-import dev.ensembled.reconciler.rollout.Step;
-import dev.ensembled.reconciler.rollout.StepKind;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
+import dev.ensembled.reconciler.rollout.decision.Step;
+import dev.ensembled.reconciler.rollout.decision.StepKind;
 import dev.ensembled.reconciler.simulation.history.History;
 import dev.ensembled.reconciler.simulation.model.ModelCluster;
 import dev.ensembled.reconciler.simulation.model.ModelStore;
@@ -78,8 +80,8 @@ public final class ForecastChecker {
      * join again as a voter, gets a start permit depends on whether it still serves.
      */
     private boolean isCompared(Step step) {
-        boolean permitsFormerMember =
-                step instanceof Step.PermitStart permit && permit.member() <= history.voters() + history.observers();
+        boolean permitsFormerMember = step instanceof MemberStep.PermitStart permit
+                && permit.member() <= history.voters() + history.observers();
         return step.kind() != StepKind.RunningSanityTest
                 && !permitsFormerMember
                 && !describe(step).isEmpty();
@@ -87,8 +89,8 @@ public final class ForecastChecker {
 
     /** A forecast leaves out how the PDB closes and opens again while members join. */
     private static String describe(Step step) {
-        return step instanceof Step.Apply apply
-                ? new Step.Apply(
+        return step instanceof EnsembleStep.Apply apply
+                ? new EnsembleStep.Apply(
                                 apply.objects().stream()
                                         .filter(object -> !object.isBudget())
                                         .toList(),

@@ -6,9 +6,10 @@ import dev.ensembled.reconciler.history.HistoryText;
 import dev.ensembled.reconciler.history.RecordedStep;
 import dev.ensembled.reconciler.history.UnreadableHistoryException;
 import dev.ensembled.reconciler.observed.Instance;
-import dev.ensembled.reconciler.rollout.Decision;
-import dev.ensembled.reconciler.rollout.Step;
-import dev.ensembled.reconciler.rollout.StepKind;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
+import dev.ensembled.reconciler.rollout.decision.Step;
+import dev.ensembled.reconciler.rollout.decision.StepKind;
 import dev.ensembled.reconciler.simulation.history.EventType;
 import dev.ensembled.reconciler.simulation.history.History;
 import dev.ensembled.reconciler.simulation.model.ModelStore;
@@ -55,14 +56,14 @@ public final class HistoryChecker {
     }
 
     private static Optional<Instance> instance(Step step) {
-        if (step instanceof Step.Restart restart) {
+        if (step instanceof MemberStep.Restart restart) {
             return Optional.of(restart.instance());
-        } else if (step instanceof Step.Rebuild rebuild) {
+        } else if (step instanceof MemberStep.Rebuild rebuild) {
             return Optional.of(rebuild.instance());
-        } else if (step instanceof Step.ReplaceVolumes move) {
+        } else if (step instanceof MemberStep.ReplaceVolumes move) {
             return Optional.of(move.instance());
         }
-        return step instanceof Step.Replace replace ? Optional.of(replace.instance()) : Optional.empty();
+        return step instanceof MemberStep.Replace replace ? Optional.of(replace.instance()) : Optional.empty();
     }
 
     /** At the end of the history. */

@@ -3,9 +3,9 @@ package dev.ensembled.reconciler.simulation.check;
 import static dev.ensembled.reconciler.simulation.check.Invariants.require;
 
 import dev.ensembled.reconciler.desired.LogVolume;
-import dev.ensembled.reconciler.rollout.Decision;
-import dev.ensembled.reconciler.rollout.Gate;
-import dev.ensembled.reconciler.rollout.WaitsFor;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.decision.WaitsFor;
 import dev.ensembled.reconciler.simulation.model.ModelBackups;
 import dev.ensembled.reconciler.simulation.model.ModelCluster;
 import dev.ensembled.reconciler.simulation.model.ModelStore;

@@ -4,8 +4,9 @@ import static dev.ensembled.reconciler.simulation.check.Invariants.require;
 
 import dev.ensembled.reconciler.observed.Instance.StartPermit;
 import dev.ensembled.reconciler.observed.Membership;
-import dev.ensembled.reconciler.rollout.MembershipChange;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
+import dev.ensembled.reconciler.rollout.decision.MembershipChange;
 import dev.ensembled.reconciler.simulation.check.ClusterState.MemberState;
 import dev.ensembled.reconciler.simulation.model.QuorumPeers;
 import java.util.Set;
@@ -22,7 +23,7 @@ final class MembershipChecker {
     }
 
     /** Rule 10: a server may start without data only before the first acknowledged write, or while it is not a member. */
-    void beforePermit(Step.PermitStart step, boolean recorded) {
+    void beforePermit(MemberStep.PermitStart step, boolean recorded) {
         String action = "start permit " + step.permit() + " for member " + step.member();
         require(!state.edited(), action + " by a spec that was edited in the store");
         if (step.permit() == StartPermit.BOOTSTRAP) {
@@ -34,7 +35,7 @@ final class MembershipChecker {
         }
     }
 
-    void beforeReconfigure(Step.Reconfigure step) {
+    void beforeReconfigure(EnsembleStep.Reconfigure step) {
         String action = step.change() + " of member " + step.member();
         invariants.requireUnpaused(action);
         require(step.from().version() == state.committed().version(), action + " from a replaced membership");
@@ -59,7 +60,7 @@ final class MembershipChecker {
     }
 
     /** A voter joins, and with all that can join, the ensemble tolerates more failures than now. */
-    private boolean restoresTolerance(Step.Reconfigure step) {
+    private boolean restoresTolerance(EnsembleStep.Reconfigure step) {
         Set<Integer> voters = new TreeSet<>(step.to().voters());
         state.members().stream()
                 .filter(member -> member.serves() && !member.inMembership())
@@ -70,7 +71,7 @@ final class MembershipChecker {
         return votes && (voters.size() - 1) / 2 > (step.from().voters().size() - 1) / 2;
     }
 
-    private static boolean isOneChange(Step.Reconfigure step) {
+    private static boolean isOneChange(EnsembleStep.Reconfigure step) {
         Set<Integer> changed = new TreeSet<>();
         for (int id : union(step.from(), step.to())) {
             boolean same =
@@ -103,7 +104,7 @@ final class MembershipChecker {
         }
     }
 
-    private boolean isWanted(Step.Reconfigure step) {
+    private boolean isWanted(EnsembleStep.Reconfigure step) {
         int voters = state.pushedSpec().voters();
         int id = step.member();
         boolean handsOff = state.pushedSpec().controls().handOff()
@@ -142,7 +143,7 @@ final class MembershipChecker {
                 "a backup is restored although " + usable + " voters have their data");
     }
 
-    void beforeScaleDown(Step.ScaleDown step) {
+    void beforeScaleDown(EnsembleStep.ScaleDown step) {
         invariants.requireUnpaused("scale-down");
         for (MemberState member : state.members()) {
             require(

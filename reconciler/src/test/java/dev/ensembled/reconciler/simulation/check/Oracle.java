@@ -6,9 +6,10 @@ import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.cycle.Platform.ReadMode;
 import dev.ensembled.reconciler.plan.Plan;
 import dev.ensembled.reconciler.plan.RestartReason;
-import dev.ensembled.reconciler.rollout.Decision;
-import dev.ensembled.reconciler.rollout.Gate;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
 import dev.ensembled.reconciler.simulation.check.ClusterState.MemberState;
 import dev.ensembled.reconciler.simulation.history.History;
 import dev.ensembled.reconciler.simulation.model.ModelBackups;
@@ -81,7 +82,7 @@ public final class Oracle {
         testedEpoch = cluster.log.epoch();
     }
 
-    public void snapshotTaken(Step.Snapshot step) {
+    public void snapshotTaken(MemberStep.Snapshot step) {
         snapshotFor = step.version();
     }
 
@@ -110,15 +111,15 @@ public final class Oracle {
         return new MembershipChecker(state, invariants());
     }
 
-    public void beforePermit(Step.PermitStart step) {
+    public void beforePermit(MemberStep.PermitStart step) {
         membership().beforePermit(step, store.status().memory().bootstrapVoters() != null);
     }
 
-    public void beforeReconfigure(Step.Reconfigure step) {
+    public void beforeReconfigure(EnsembleStep.Reconfigure step) {
         membership().beforeReconfigure(step);
     }
 
-    public void beforeScaleDown(Step.ScaleDown step) {
+    public void beforeScaleDown(EnsembleStep.ScaleDown step) {
         if (store.status().memory().restoreSource().isPresent()
                 && store.status().memory().rollingBack().isPresent()) {
             restores.beforeRollback();
@@ -135,14 +136,14 @@ public final class Oracle {
     }
 
     /** Rule 9: volumes never shrink. */
-    public void beforeExpand(Step.Expand step) {
+    public void beforeExpand(EnsembleStep.Expand step) {
         int member = step.volume().member();
         require(
                 step.bytes() >= cluster.member(member).disk.capacity,
                 "expansion of the volume of member " + member + " below its size");
     }
 
-    public void beforeRestart(Step.Restart step, Plan plan) {
+    public void beforeRestart(MemberStep.Restart step, Plan plan) {
         require(!dnsWasDown, "restart of member " + step.member() + " while DNS is down");
         disruptions.planned(plan);
         new RestartChecker(state, invariants(), store.status(), savedFor()).beforeRestart(step);
@@ -162,7 +163,7 @@ public final class Oracle {
         nodes.beforeRebuild(member, state, invariants());
     }
 
-    public void beforeReplace(Step.Replace step) {
+    public void beforeReplace(MemberStep.Replace step) {
         invariants();
         new ReplacementChecker(state)
                 .beforeReplace(step.member(), step.reasons().contains(RestartReason.HUNG));

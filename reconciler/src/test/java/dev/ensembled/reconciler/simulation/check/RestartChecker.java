@@ -3,7 +3,7 @@ package dev.ensembled.reconciler.simulation.check;
 import static dev.ensembled.reconciler.simulation.check.Invariants.require;
 
 import dev.ensembled.reconciler.plan.RestartReason;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
 import dev.ensembled.reconciler.simulation.check.ClusterState.MemberState;
 import dev.ensembled.reconciler.simulation.model.PushedSpec;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
@@ -30,7 +30,7 @@ final class RestartChecker {
         this.snapshotFor = snapshotFor;
     }
 
-    void beforeRestart(Step.Restart step) {
+    void beforeRestart(MemberStep.Restart step) {
         MemberState candidate = state.member(step.member());
         String restart = "restart of member " + step.member();
         invariants.requireUnpaused(restart);

@@ -1,7 +1,7 @@
 package dev.ensembled.reconciler.simulation.model;
 
 import dev.ensembled.reconciler.observed.Membership;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.DataStep;
 import dev.ensembled.reconciler.spec.model.Recovery;
 import java.util.Optional;
 
@@ -132,7 +132,7 @@ public final class CommitLog {
     }
 
     /** The daemon puts a backup on a volume: of the writes, those are left that were acknowledged before the backup began. */
-    void restore(ModelMember member, long zxid, Step.FillVolumes step) {
+    void restore(ModelMember member, long zxid, DataStep.FillVolumes step) {
         if (member.exists) {
             violation = Optional.of("the volume of member " + member.id + " is filled while its pod exists");
         } else if (step.from() instanceof Recovery recovery && recovery.source() == member.id) {

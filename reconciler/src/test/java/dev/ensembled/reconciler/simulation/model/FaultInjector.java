@@ -1,7 +1,7 @@
 package dev.ensembled.reconciler.simulation.model;
 
 import dev.ensembled.reconciler.observed.Instance.Phase;
-import dev.ensembled.reconciler.rollout.FaultTolerance;
+import dev.ensembled.reconciler.rollout.change.FaultTolerance;
 import dev.ensembled.reconciler.simulation.history.Event;
 import dev.ensembled.reconciler.simulation.history.EventType.Category;
 import dev.ensembled.reconciler.simulation.model.Disk.Content;

@@ -6,7 +6,8 @@ import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Backups;
 import dev.ensembled.reconciler.observed.Backups.Filling;
 import dev.ensembled.reconciler.observed.Observed;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.DataStep;
+import dev.ensembled.reconciler.rollout.decision.Step;
 import dev.ensembled.reconciler.spec.model.Backup;
 import dev.ensembled.reconciler.spec.model.BackupStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
@@ -37,15 +38,15 @@ public final class ModelBackups implements BackupJobs {
     private Optional<String> handled = Optional.empty();
 
     /** A backup that is being made, with what was acknowledged when it began. */
-    private record Running(Step.BackUp step, long since, long acknowledged) {}
+    private record Running(DataStep.BackUp step, long since, long acknowledged) {}
 
     private static final class Fill {
-        final Step.FillVolumes step;
+        final DataStep.FillVolumes step;
         final long since;
         final long zxid;
         int filled;
 
-        Fill(Step.FillVolumes step, long since, long zxid) {
+        Fill(DataStep.FillVolumes step, long since, long zxid) {
             this.zxid = zxid;
             this.step = step;
             this.since = since;
@@ -136,7 +137,7 @@ public final class ModelBackups implements BackupJobs {
     }
 
     @Override
-    public Outcome begin(Desired desired, Observed observed, Step.BackUp step) {
+    public Outcome begin(Desired desired, Observed observed, DataStep.BackUp step) {
         taken.accept(step);
         running = Optional.of(new Running(step, cluster.now(), cluster.log.acknowledged()));
         handled = step.request().or(() -> handled);
@@ -144,14 +145,14 @@ public final class ModelBackups implements BackupJobs {
     }
 
     @Override
-    public Outcome begin(Desired desired, Observed observed, Step.CheckBackup step) {
+    public Outcome begin(Desired desired, Observed observed, DataStep.CheckBackup step) {
         taken.accept(step);
         checked = read(step.from()).map(zxid -> step.from());
         return new Outcome.Applied();
     }
 
     @Override
-    public Outcome begin(Desired desired, Observed observed, Step.FillVolumes step) {
+    public Outcome begin(Desired desired, Observed observed, DataStep.FillVolumes step) {
         cluster.trace("ensembled fills the volumes of "
                 + step.servers().stream().sorted().toList());
         partlyFilled = true;

@@ -6,12 +6,12 @@ import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Observed.Replicas;
 import dev.ensembled.reconciler.observed.Rejections;
 import dev.ensembled.reconciler.observed.Revisions;
-import dev.ensembled.reconciler.rollout.Decision;
-import dev.ensembled.reconciler.rollout.Release;
 import dev.ensembled.reconciler.rollout.Rollout;
-import dev.ensembled.reconciler.rollout.Situation;
-import dev.ensembled.reconciler.rollout.Step;
-import dev.ensembled.reconciler.rollout.WaitsFor;
+import dev.ensembled.reconciler.rollout.change.Release;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.decision.WaitsFor;
+import dev.ensembled.reconciler.rollout.situation.Situation;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import java.time.Instant;
 import java.util.List;
@@ -55,7 +55,7 @@ final class BlockedChangeMutations {
                 .filter(gate -> situation.refusal().isEmpty()
                         && gate.closedGate().orElseThrow().waitsFor() == WaitsFor.PEOPLE)
                 .<Decision>map(gate -> new Decision.Act(
-                        new Step.Apply(
+                        new EnsembleStep.Apply(
                                 observed.revisions().unreleased().orElseThrow().objects(),
                                 situation.replicas(),
                                 1,

@@ -4,11 +4,12 @@ import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.plan.Plan;
 import dev.ensembled.reconciler.plan.RestartReason;
-import dev.ensembled.reconciler.rollout.Decision;
-import dev.ensembled.reconciler.rollout.Gate;
 import dev.ensembled.reconciler.rollout.MutatedRollout;
 import dev.ensembled.reconciler.rollout.Rollout;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
 import dev.ensembled.reconciler.simulation.model.Disk;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -85,13 +86,13 @@ final class DecisionMutations {
         return observed.volumes().stream()
                 .filter(volume -> volume.capacityBytes() > wanted)
                 .findFirst()
-                .<Decision>map(volume -> new Decision.Act(new Step.Expand(volume, wanted), "the size differs"))
+                .<Decision>map(volume -> new Decision.Act(new EnsembleStep.Expand(volume, wanted), "the size differs"))
                 .orElseGet(() -> Rollout.next(desired, observed, now));
     }
 
     private static Decision withoutReplacement(Desired desired, Observed observed, Instant now) {
         Decision decision = Rollout.next(desired, observed, now);
-        return decision instanceof Decision.Act act && act.step() instanceof Step.Replace
+        return decision instanceof Decision.Act act && act.step() instanceof MemberStep.Replace
                 ? new Decision.Wait(Gate.MEMBER_DOWN, act.reason(), Optional.empty())
                 : decision;
     }
@@ -99,7 +100,7 @@ final class DecisionMutations {
     private static Decision withoutSuspectsFirst(Desired desired, Observed observed, Instant now) {
         Decision decision = Rollout.next(desired, observed, now);
         return decision instanceof Decision.Act act
-                        && act.step() instanceof Step.Restart
+                        && act.step() instanceof MemberStep.Restart
                         && act.reason().contains("goes first")
                 ? MutatedRollout.runSanityTest(desired, observed, now)
                 : decision;
@@ -108,7 +109,7 @@ final class DecisionMutations {
     private static Decision withoutRestartForVolumeGrowth(Desired desired, Observed observed, Instant now) {
         Decision decision = Rollout.next(desired, observed, now);
         return decision instanceof Decision.Act act
-                        && act.step() instanceof Step.Restart restart
+                        && act.step() instanceof MemberStep.Restart restart
                         && restart.reasons().contains(RestartReason.VOLUME_GROWS)
                 ? new Decision.Wait(Gate.VOLUME_GROWTH, act.reason(), Optional.empty())
                 : decision;

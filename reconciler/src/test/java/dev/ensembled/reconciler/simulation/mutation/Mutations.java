@@ -1,6 +1,6 @@
 package dev.ensembled.reconciler.simulation.mutation;
 
-import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.decision.Gate;
 import java.util.List;
 import java.util.stream.Stream;
 

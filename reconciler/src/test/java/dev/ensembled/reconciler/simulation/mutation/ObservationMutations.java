@@ -5,11 +5,11 @@ import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.plan.RestartReason;
-import dev.ensembled.reconciler.rollout.Decision;
-import dev.ensembled.reconciler.rollout.Gate;
 import dev.ensembled.reconciler.rollout.MutatedRollout;
 import dev.ensembled.reconciler.rollout.Rollout;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import java.time.Instant;
 import java.util.List;
@@ -53,7 +53,7 @@ final class ObservationMutations {
     private static Mutation replacingOn(String name, UnaryOperator<Observed> change) {
         return Mutation.ofDecision(name, (desired, observed, now) -> {
             Decision decision = Rollout.next(desired, change.apply(observed), now);
-            return decision instanceof Decision.Act act && act.step() instanceof Step.Replace
+            return decision instanceof Decision.Act act && act.step() instanceof MemberStep.Replace
                     ? decision
                     : Rollout.next(desired, observed, now);
         });

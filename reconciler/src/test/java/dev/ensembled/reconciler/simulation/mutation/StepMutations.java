@@ -5,8 +5,12 @@ import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.plan.RestartReason;
-import dev.ensembled.reconciler.rollout.MembershipChange;
-import dev.ensembled.reconciler.rollout.Step;
+import dev.ensembled.reconciler.rollout.decision.DataStep;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
+import dev.ensembled.reconciler.rollout.decision.MembershipChange;
+import dev.ensembled.reconciler.rollout.decision.StatusStep;
+import dev.ensembled.reconciler.rollout.decision.Step;
 import dev.ensembled.reconciler.spec.model.RollbackStatus;
 import java.util.List;
 import java.util.Optional;
@@ -34,30 +38,32 @@ final class StepMutations {
     }
 
     private static Step permitInPlaceOfRemoval(Observed observed, Step step) {
-        if (!(step instanceof Step.Reconfigure removal) || removal.change() != MembershipChange.REMOVE) {
+        if (!(step instanceof EnsembleStep.Reconfigure removal) || removal.change() != MembershipChange.REMOVE) {
             return step;
         }
         Member lost = observed.members().get(removal.member() - 1);
         return lost.serves() || lost.instance().isEmpty()
                 ? step
-                : new Step.PermitStart(lost.id(), lost.instance().get(), Instance.StartPermit.JOIN, removal.from());
+                : new MemberStep.PermitStart(
+                        lost.id(), lost.instance().get(), Instance.StartPermit.JOIN, removal.from());
     }
 
     private static Step scaleDownInPlaceOfRemoval(Observed observed, Step step) {
-        return step instanceof Step.Reconfigure removal && removal.change() == MembershipChange.REMOVE
-                ? new Step.ScaleDown(observed.replicas(), removal.member() - 1, List.of(removal.member()))
+        return step instanceof EnsembleStep.Reconfigure removal && removal.change() == MembershipChange.REMOVE
+                ? new EnsembleStep.ScaleDown(observed.replicas(), removal.member() - 1, List.of(removal.member()))
                 : step;
     }
 
     private static Step testInPlaceOfReplacement(Observed observed, Step step) {
-        return step instanceof Step.Replace replace && replace.reasons().contains(RestartReason.LEADER_COMMITS_NOTHING)
-                ? new Step.RunSanityTest(replace.member(), replace.member(), "nothing")
+        return step instanceof MemberStep.Replace replace
+                        && replace.reasons().contains(RestartReason.LEADER_COMMITS_NOTHING)
+                ? new DataStep.RunSanityTest(replace.member(), replace.member(), "nothing")
                 : step;
     }
 
     private static Step removeInPlaceOfDemotion(Observed observed, Step step) {
-        return step instanceof Step.Reconfigure demotion && demotion.change() == MembershipChange.DEMOTE
-                ? new Step.Reconfigure(
+        return step instanceof EnsembleStep.Reconfigure demotion && demotion.change() == MembershipChange.DEMOTE
+                ? new EnsembleStep.Reconfigure(
                         MembershipChange.REMOVE,
                         demotion.member(),
                         demotion.from(),
@@ -67,8 +73,8 @@ final class StepMutations {
     }
 
     private static Step joinTwo(Observed observed, Step step) {
-        return step instanceof Step.Reconfigure join && join.change() == MembershipChange.JOIN
-                ? new Step.Reconfigure(
+        return step instanceof EnsembleStep.Reconfigure join && join.change() == MembershipChange.JOIN
+                ? new EnsembleStep.Reconfigure(
                         MembershipChange.JOIN,
                         join.member(),
                         join.from(),
@@ -78,8 +84,8 @@ final class StepMutations {
     }
 
     private static Step fillInPlaceOfEnd(Observed observed, Step step) {
-        return step instanceof Step.ScaleDown end && end.replicas() == 0
-                ? new Step.FillVolumes(
+        return step instanceof EnsembleStep.ScaleDown end && end.replicas() == 0
+                ? new DataStep.FillVolumes(
                         observed.status().memory().restoring(),
                         Set.of(1),
                         Membership.ofFirst(1, end.observed().count(), 0),
@@ -89,25 +95,25 @@ final class StepMutations {
 
     /** An older backup passes for the fresh one. */
     private static Step restoreInPlaceOfBackup(Observed observed, Step step) {
-        if (step instanceof Step.BackUp backup && backup.rollback().isPresent()) {
+        if (step instanceof DataStep.BackUp backup && backup.rollback().isPresent()) {
             RollbackStatus rollback = observed.status().memory().rollback();
-            return new Step.BeginRestore(rollback.to(), Optional.of(rollback.request()), backup.rollback());
+            return new StatusStep.BeginRestore(rollback.to(), Optional.of(rollback.request()), backup.rollback());
         }
-        return step instanceof Step.CancelRestore cancel && cancel.why().contains("not stopped in time")
-                ? new Step.ScaleDown(observed.replicas(), 0, List.of())
+        return step instanceof StatusStep.CancelRestore cancel && cancel.why().contains("not stopped in time")
+                ? new EnsembleStep.ScaleDown(observed.replicas(), 0, List.of())
                 : step;
     }
 
     private static Step fillInPlaceOfCommit(Observed observed, Step step) {
-        return step instanceof Step.CommitRestore
-                ? new Step.FillVolumes(
+        return step instanceof StatusStep.CommitRestore
+                ? new DataStep.FillVolumes(
                         observed.status().memory().restoring(), Set.of(1), Membership.ofFirst(1, 1, 0), 5000)
                 : step;
     }
 
     private static Step fillWithTheFirstEpoch(Observed observed, Step step) {
-        return step instanceof Step.FillVolumes fill
-                ? new Step.FillVolumes(fill.from(), fill.servers(), fill.membership(), 1)
+        return step instanceof DataStep.FillVolumes fill
+                ? new DataStep.FillVolumes(fill.from(), fill.servers(), fill.membership(), 1)
                 : step;
     }
 }

@@ -2,10 +2,10 @@ package dev.ensembled.reconciler.simulation.mutation;
 
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Observed;
-import dev.ensembled.reconciler.rollout.Decision;
 import dev.ensembled.reconciler.rollout.Rollout;
-import dev.ensembled.reconciler.rollout.Step;
-import dev.ensembled.reconciler.rollout.StepKind;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.decision.StepKind;
 import java.time.Instant;
 import java.util.List;
 
@@ -26,7 +26,7 @@ final class StopMutations {
                 .filter(act -> act.step().kind() == StepKind.RestartingMember)
                 .isPresent();
         return restarts && desired.spec().stopped()
-                ? new Decision.Act(new Step.StopServers(observed.replicas()), "it was pushed")
+                ? new Decision.Act(new EnsembleStep.StopServers(observed.replicas()), "it was pushed")
                 : decision;
     }
 
@@ -36,7 +36,7 @@ final class StopMutations {
                 .unreleased()
                 .filter(unreleased -> decision.isDone())
                 .<Decision>map(unreleased ->
-                        new Decision.Act(new Step.Apply(unreleased.objects(), 0, 1, true), "no server runs"))
+                        new Decision.Act(new EnsembleStep.Apply(unreleased.objects(), 0, 1, true), "no server runs"))
                 .orElse(decision);
     }
 }

@@ -1,0 +1,171 @@
+package dev.ensembled.reconciler.rollout.change;
+
+import dev.ensembled.reconciler.observed.CertificateInUse;
+import dev.ensembled.reconciler.observed.Member;
+import dev.ensembled.reconciler.observed.Observed.Replicas;
+import dev.ensembled.reconciler.plan.Plan;
+import dev.ensembled.reconciler.plan.Plan.OutdatedMember;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.gate.DisruptionGates;
+import dev.ensembled.reconciler.rollout.gate.DriftConflict;
+import dev.ensembled.reconciler.rollout.gate.GateCheck;
+import dev.ensembled.reconciler.rollout.gate.GateCheck.Closed;
+import dev.ensembled.reconciler.rollout.lifecycle.Stop;
+import dev.ensembled.reconciler.rollout.membership.Reconfiguration;
+import dev.ensembled.reconciler.rollout.situation.Rejection;
+import dev.ensembled.reconciler.rollout.situation.Rejection.Rule;
+import dev.ensembled.reconciler.rollout.situation.Situation;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.Memory;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides the steps towards what the spec asks for. Those that stop no server {@linkplain #prepare come first}:
+ *
+ * <ol>
+ *   <li>{@linkplain Release Release} the pod template, if that is allowed.
+ *   <li>Apply the other objects that are missing, outdated, changed by another manager, or no longer wanted.
+ *   <li>{@linkplain VolumeGrowth Expand} volumes.
+ *   <li>Create chroots.
+ * </ol>
+ *
+ * <p>The {@linkplain #next others} are taken only while there is nothing to repair:
+ *
+ * <ol>
+ *   <li>Wait for the gates of a {@linkplain Stop stop}.
+ *   <li>Take the next step {@linkplain Reconfiguration towards the wanted membership}, unless the leader has to be restarted before it
+ *       accepts one; scale down replicas whose servers are no longer members.
+ *   <li>{@linkplain VolumeGrowth Recreate the StatefulSet} when its volumes have grown; wait for the growth only if no member has to be
+ *       restarted.
+ *   <li>Stall if another certificate is to replace the present one, or other users, and cannot be used.
+ *   <li>Restart the next member of the {@linkplain Plan plan}: observers, followers, the leader last; it is evicted when the
+ *       {@linkplain DisruptionGates disruption gates} are open for it. Before an {@linkplain Upgrade upgrade}, the data is backed up.
+ *   <li>If every member is of the wanted revision: {@linkplain VolumeReplacement replace the volumes} of the next member whose volumes cannot
+ *       become what the spec asks for; then {@linkplain Reconfiguration#closePlainPort close the client port without TLS}, if the spec asks for it.
+ *   <li>{@linkplain Rebalancing Evict a follower} that shares its node or zone with too many voters.
+ * </ol>
+ */
+public final class Change {
+    private static final List<Rule> PREPARATIONS = List.of(
+            Release::next,
+            Release::saveData,
+            Change::applyObjects,
+            VolumeGrowth::begin,
+            VolumeGrowth::expand,
+            Change::createChroot);
+
+    private static final List<GateCheck> SECRETS = List.of(
+            new GateCheck(Gate.CERTIFICATE, Change::renewalIsAccepted),
+            new GateCheck(Gate.USERS, DisruptionGates::usersAreAccepted));
+
+    private Change() {}
+
+    /** Returns the next step that stops no server; empty if there is none, or all are rejected. */
+    public static Optional<Decision> prepare(Situation situation) {
+        return situation.refusal().isPresent() ? Optional.empty() : Rejection.skipping(situation, PREPARATIONS);
+    }
+
+    /** Returns the next step for an ensemble at full strength, or the gate that holds it. */
+    public static Decision next(Situation situation) {
+        return situation
+                .refusal()
+                .or(() -> GateCheck.firstClosed(List.of(DriftConflict.GATE), situation))
+                .or(() -> situation.observed().target().isEmpty()
+                        ? Optional.of(awaitTarget(situation))
+                        : Optional.empty())
+                .or(() -> Stop.requested(situation))
+                .or(() -> Reconfiguration.next(situation))
+                .or(() -> scaleDown(situation))
+                .or(() -> VolumeGrowth.finish(situation))
+                .or(() -> GateCheck.firstClosed(SECRETS, situation))
+                .or(() -> situation.plan().restarts().stream().findFirst().map(next -> restart(situation, next)))
+                .or(() -> VolumeReplacement.next(situation))
+                .or(() -> Reconfiguration.closePlainPort(situation))
+                .or(() -> Rejection.any(situation))
+                .or(() -> Rebalancing.next(situation))
+                .orElseGet(Decision.Done::new);
+    }
+
+    /** Returns why it is not known which revision a new instance gets. */
+    public static Decision awaitTarget(Situation situation) {
+        return Rejection.any(situation)
+                .or(() -> GateCheck.firstClosed(List.of(DriftConflict.GATE), situation))
+                .orElseGet(() -> new Decision.Wait(
+                        Gate.REVISION, "the platform has not computed the desired revision yet", Optional.empty()));
+    }
+
+    /** While a release is rejected, its objects stay as they are with the present pod template. */
+    private static Optional<Decision> applyObjects(Situation situation) {
+        return situation.applying(situation.plan().objects(), false, "objects differ from the spec");
+    }
+
+    /** Only in a membership that is known to commit writes, and never in data that a restore is about to replace. */
+    private static Optional<Decision> createChroot(Situation situation) {
+        Memory memory = situation.observed().status().memory();
+        List<String> missing = situation.desired().spec().chroots().stream()
+                .filter(path -> !memory.chroots().contains(path))
+                .toList();
+        if (missing.isEmpty()
+                || memory.restoreSource().isPresent()
+                || !situation.hasQuorum()
+                || situation.membership().filter(situation::isSanityTested).isEmpty()) {
+            return Optional.empty();
+        }
+        return situation.observed().leader().flatMap(Member::clientAddress).flatMap(leader -> missing.stream()
+                .<Decision>map(
+                        path -> new Decision.Act(new EnsembleStep.CreateChroot(path, leader), "spec.chroots lists it"))
+                .filter(decision -> Rejection.of(situation, decision).isEmpty())
+                .findFirst());
+    }
+
+    private static Optional<Decision> scaleDown(Situation situation) {
+        int wanted = situation.replicas();
+        Replicas replicas = situation.observed().replicas();
+        if (wanted >= replicas.count()) {
+            return Optional.empty();
+        }
+        Decision scaleDown = new Decision.Act(
+                new EnsembleStep.ScaleDown(
+                        replicas,
+                        wanted,
+                        situation.observed().members().stream()
+                                .map(Member::id)
+                                .filter(id -> situation.desired().replicasUpTo(id) > wanted)
+                                .toList()),
+                "they are no longer members");
+        return GateCheck.firstClosed(List.of(new GateCheck(Gate.PAUSED, DisruptionGates::notPaused)), situation)
+                .or(() -> Optional.of(scaleDown));
+    }
+
+    /** Servers go on with the certificate that they have: this keeps no member from being healed, only from being restarted. */
+    private static Optional<Closed> renewalIsAccepted(Situation situation) {
+        return situation.observed().certificates().stream()
+                .map(CertificateInUse::refusal)
+                .filter(refusal -> !refusal.isEmpty())
+                .findFirst()
+                .flatMap(Closed::stalled);
+    }
+
+    private static Decision restart(Situation situation, OutdatedMember next) {
+        Member member = next.member();
+        return EffectiveDrift.persisting(situation, next)
+                .or(() -> VolumeGrowth.persisting(situation, next))
+                .or(() -> Upgrade.backup(situation))
+                .or(() -> Release.pending(situation))
+                .or(() -> GateCheck.firstClosed(DisruptionGates.of(member), situation))
+                .orElseGet(() -> handsOff(situation, member)
+                        ? Reconfiguration.handOff(situation, member)
+                        : Decision.Act.restart(next, member.id() + " is outdated, and all members are healthy"));
+    }
+
+    private static boolean handsOff(Situation situation, Member member) {
+        boolean others =
+                situation.quorum().filter(quorum -> quorum.voters().size() > 1).isPresent();
+        return member.leads()
+                && others
+                && situation.desired().spec().rollout().handOffLeader()
+                && !situation.plan().leaderHasOtherCredentials();
+    }
+}

@@ -1,0 +1,59 @@
+package dev.ensembled.reconciler.rollout.change;
+
+import dev.ensembled.reconciler.plan.EffectiveState;
+import dev.ensembled.reconciler.plan.Plan.OutdatedMember;
+import dev.ensembled.reconciler.plan.RestartReason;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.situation.Situation;
+import dev.ensembled.reconciler.spec.model.EnsembleSpec;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.MemberStatus;
+import dev.ensembled.reconciler.spec.model.ImageTag;
+import java.util.Optional;
+
+/**
+ * A server that was restarted because its effective state differed from the spec, and still differs: another restart
+ * does not help. Nor does the first one, if the server runs the version that the tag of its image names.
+ */
+final class EffectiveDrift {
+    private EffectiveDrift() {}
+
+    static Optional<Decision> persisting(Situation situation, OutdatedMember outdated) {
+        if (!outdated.reasons().contains(RestartReason.EFFECTIVE_STATE_DRIFTED)) {
+            return Optional.empty();
+        }
+        String drift =
+                EffectiveState.drift(situation.desired(), outdated.member()).orElse("");
+        return isOfItsImage(situation, outdated)
+                ? Optional.of(new Decision.Stalled(
+                        Gate.EFFECTIVE_STATE,
+                        "member " + outdated.member().id() + " " + drift + ", as the tag of spec.image says. A restart"
+                                + " would not change that: make spec.image and spec.version agree"))
+                : afterRestart(situation, outdated, drift);
+    }
+
+    private static boolean isOfItsImage(Situation situation, OutdatedMember outdated) {
+        EnsembleSpec spec = situation.desired().spec();
+        ImageTag tag = ImageTag.of(spec.image());
+        return tag.contradicts(spec.version())
+                && outdated.member()
+                        .server()
+                        .serving()
+                        .filter(serving -> !tag.contradicts(serving.version()))
+                        .isPresent();
+    }
+
+    private static Optional<Decision> afterRestart(Situation situation, OutdatedMember outdated, String drift) {
+        return situation.observed().status().members().stream()
+                .filter(status -> status.id() == outdated.member().id())
+                .filter(status -> drift.equals(status.drift()))
+                .filter(status -> !outdated.instance().uid().equals(status.driftOf()))
+                .map(MemberStatus::id)
+                .findFirst()
+                .map(id -> new Decision.Stalled(
+                        Gate.EFFECTIVE_STATE,
+                        "member " + id + " still differs from the spec after its restart: " + drift
+                                + ". Check its image and what else sets its configuration, or change the spec; no"
+                                + " other member is restarted for this difference"));
+    }
+}

@@ -1,0 +1,305 @@
+package dev.ensembled.reconciler.rollout.change;
+
+import dev.ensembled.reconciler.desired.Desired;
+import dev.ensembled.reconciler.desired.Digest;
+import dev.ensembled.reconciler.observed.Instance;
+import dev.ensembled.reconciler.observed.Member;
+import dev.ensembled.reconciler.observed.Observed;
+import dev.ensembled.reconciler.observed.Topology;
+import dev.ensembled.reconciler.observed.Topology.Node;
+import dev.ensembled.reconciler.observed.Volume;
+import dev.ensembled.reconciler.plan.RestartReason;
+import dev.ensembled.reconciler.rollout.change.FaultTolerance.Reason;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
+import dev.ensembled.reconciler.rollout.decision.Step;
+import dev.ensembled.reconciler.rollout.gate.DisruptionGates;
+import dev.ensembled.reconciler.rollout.gate.GateCheck;
+import dev.ensembled.reconciler.rollout.situation.Rejection;
+import dev.ensembled.reconciler.rollout.situation.Situation;
+import dev.ensembled.reconciler.rollout.situation.VolumeCommands;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.LostVolume;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.Memory;
+import dev.ensembled.reconciler.spec.model.RebalanceAttempt;
+import dev.ensembled.reconciler.spec.model.Requests;
+import dev.ensembled.reconciler.spec.model.StorageSpec.Replacement;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Evicts a follower when the voters are not {@linkplain FaultTolerance fault tolerant}, and it can run on a better node. The scheduler
+ * chooses that node, and may put the pod back. So an eviction is repeated only after it has helped, or after someone else has replaced
+ * another pod, changed the spec or asked for it: no eviction can cause the next one without end.
+ *
+ * <p>A follower on a local disk can move only by getting new volumes. The daemon does that only with {@code spec.storage.replacement: Rolling},
+ * and only if the present ones replaced those of a deleted node: a member is rebuilt at once, on whichever node there is.
+ *
+ * <p>The ensemble is as its spec asks for, so whatever holds the eviction leaves it Ready, and is reported with its fault tolerance.
+ */
+public final class Rebalancing {
+    private final Situation situation;
+    private final FaultTolerance placement;
+    private final Topology topology;
+
+    private Rebalancing(Situation situation) {
+        this.situation = situation;
+        this.placement = FaultTolerance.of(situation);
+        this.topology = situation.observed().topology();
+    }
+
+    /** Returns the eviction; empty if none is needed, or it is held. */
+    static Optional<Decision> next(Situation situation) {
+        Rebalancing rebalancing = new Rebalancing(situation);
+        if (!rebalancing.isNeeded() || rebalancing.held().isPresent()) {
+            return Optional.empty();
+        }
+        return rebalancing.candidate().flatMap(member -> member.instance()
+                .map(instance -> new Decision.Act(
+                        rebalancing.move(member, instance),
+                        rebalancing.placement.finding().message())));
+    }
+
+    /** Whether the last report found voters that a new node might spread. */
+    public static boolean awaitsNode(EnsembleStatus status) {
+        return status.condition(FaultTolerance.CONDITION)
+                .map(Condition::reason)
+                .filter(reason ->
+                        Reason.isRisk(reason) || Reason.SingleNode.name().equals(reason))
+                .isPresent();
+    }
+
+    /** Whether the quorum is at risk and some node would be better for a voter, if it took pods and the volumes could follow. */
+    public static boolean couldHelp(Desired desired, Observed observed, Instant now) {
+        Rebalancing rebalancing = new Rebalancing(Situation.of(desired, observed, now));
+        FaultTolerance placement = rebalancing.placement;
+        int crowding = placement.crowding();
+        return desired.spec().placement().rebalances()
+                && rebalancing.isNeeded()
+                && placement.nodes().keySet().stream().anyMatch(voter -> observed.topology().nodes().stream()
+                        .anyMatch(node -> placement.moving(voter, node).crowding() < crowding));
+    }
+
+    /** Whether a follower is evicted now, unless another step comes first. */
+    public static boolean isDue(Desired desired, Observed observed, Instant now) {
+        return next(Situation.of(desired, observed, now)).isPresent();
+    }
+
+    /** Returns why no follower is evicted although the quorum is at risk. */
+    static Optional<String> heldBecause(Situation situation) {
+        Rebalancing rebalancing = new Rebalancing(situation);
+        return rebalancing.isNeeded() ? rebalancing.held() : Optional.empty();
+    }
+
+    /** Returns the memory with the lost volumes, and with the attempt that this decision makes or without one that has helped. */
+    public static Memory remember(Situation situation, Decision decision, Memory before) {
+        Rebalancing rebalancing = new Rebalancing(situation);
+        Memory memory = before.withLostVolumes(rebalancing.lostVolumes(before.lostVolumes(), decision));
+        Optional<Integer> evicted = decision.act()
+                .filter(act -> act.step().rebalances())
+                .flatMap(act -> act.step().affectedMember());
+        if (evicted.isPresent() || (rebalancing.predatesThisVersion() && rebalancing.mayBeCrowded())) {
+            return memory.rebalancing(rebalancing.attempt(evicted.orElse(null)));
+        }
+        boolean hasHelped = memory.rebalance() != null
+                && decision.isDone()
+                && rebalancing.topology.isKnown()
+                && rebalancing.placement.crowding() < memory.rebalance().crowding();
+        return hasHelped ? memory.rebalancing(null) : memory;
+    }
+
+    private List<LostVolume> lostVolumes(List<LostVolume> before, Decision decision) {
+        if (decision.isDone() && placement.finding().reason() == Reason.Spread) {
+            return List.of();
+        }
+        Map<String, LostVolume> byClaim = new TreeMap<>();
+        before.forEach(lost -> byClaim.put(lost.claim(), lost));
+        topology.lost().forEach((claim, node) -> byClaim.put(claim, new LostVolume(claim, node.name())));
+        return List.copyOf(byClaim.values());
+    }
+
+    /** A stopgap need not be retained (docs/invariants.md, rule 9). */
+    private Step move(Member member, Instance instance) {
+        List<RestartReason> reasons = List.of(RestartReason.REBALANCE);
+        List<String> retained =
+                claims(member).stream().filter(claim -> !isStopgap(claim)).toList();
+        return needsNewVolumes(member)
+                ? new MemberStep.ReplaceVolumes(member.id(), instance, false, claims(member), retained, reasons)
+                : new MemberStep.Restart(member.id(), instance, false, reasons);
+    }
+
+    private boolean needsNewVolumes(Member member) {
+        return claims(member).stream().anyMatch(topology.local()::containsKey);
+    }
+
+    private boolean canMove(Member member) {
+        return !needsNewVolumes(member)
+                || (situation.desired().spec().storage().replacement() == Replacement.Rolling
+                        && claims(member).stream().anyMatch(this::isStopgap));
+    }
+
+    /** Whether this is a local volume that has replaced one on a deleted node. */
+    private boolean isStopgap(String claim) {
+        String node = topology.local().get(claim);
+        return node != null
+                && situation.observed().status().memory().lostVolumes().stream()
+                        .anyMatch(lost ->
+                                lost.claim().equals(claim) && !lost.node().equals(node));
+    }
+
+    private List<String> claims(Member member) {
+        return situation.observed().volumesOf(member.id()).stream()
+                .map(Volume::claim)
+                .toList();
+    }
+
+    private boolean isNeeded() {
+        return Reason.isRisk(placement.finding().reason().name());
+    }
+
+    /** A risk may show only later, when nodes can be read or another one is added. */
+    private boolean mayBeCrowded() {
+        return !placement.nodes().isEmpty() && (placement.crowding() > 0 || !topology.isKnown());
+    }
+
+    private Optional<String> held() {
+        if (!situation.desired().spec().placement().rebalances()) {
+            return Optional.of("spec.placement.rebalance is false");
+        } else if (!topology.isKnown()) {
+            return Optional.of("the daemon cannot read nodes (docs/nodes.md#permissions)");
+        }
+        Optional<Member> candidate = candidate();
+        return drain().or(() -> candidate.isEmpty()
+                        ? Optional.of("no follower can move to a better node. Add a node or zone that the pods and"
+                                + " their volumes can use (docs/nodes.md#rebalancing)")
+                        : Optional.empty())
+                .or(() -> candidate.flatMap(this::tiedToItsNode))
+                .or(this::alreadyTried)
+                .or(this::recentStart)
+                .or(() -> Rejection.ofRebalancing(situation).map(reason -> "the eviction was rejected: " + reason))
+                .or(() -> GateCheck.firstClosed(DisruptionGates.of(candidate.orElseThrow()), situation)
+                        .map(Decision::reason));
+    }
+
+    private Optional<String> tiedToItsNode(Member member) {
+        return member.instance()
+                .filter(instance -> !canMove(member))
+                .map(instance -> "member " + member.id() + " could use a better node, but its volume is tied to node "
+                        + placement.nodes().get(member.id())
+                        + ". The others have all data, so give it new volumes (docs/nodes.md#rebalancing): "
+                        + VolumeCommands.delete(situation, claims(member), List.of(instance.name())));
+    }
+
+    /** The follower whose move costs least and helps most. Its own node has to take it back if no better one has room. */
+    private Optional<Member> candidate() {
+        Set<String> spreadBy = Set.copyOf(situation.desired().spec().placement().spreadBy());
+        boolean schedulerSpreads = spreadBy.contains(Topology.HOST) || placement.zonesCount();
+        return situation.observed().members().stream()
+                .filter(member -> schedulerSpreads && !member.leads())
+                .filter(member -> schedulable()
+                        .anyMatch(node -> node.name().equals(placement.nodes().get(member.id()))))
+                .filter(member -> crowdingAfterMove(member) < placement.crowding())
+                .min(Comparator.comparing(this::needsNewVolumes)
+                        .thenComparing(member -> !canMove(member))
+                        .thenComparingInt(this::crowdingAfterMove)
+                        .thenComparingInt(Member::id));
+    }
+
+    private int crowdingAfterMove(Member member) {
+        boolean isFree = needsNewVolumes(member);
+        Set<String> reachable = topology.reachable().getOrDefault(member.id(), Set.of());
+        return schedulable()
+                .filter(node -> isFree || reachable.contains(node.name()))
+                .mapToInt(node -> placement.moving(member.id(), node).crowding())
+                .min()
+                .orElse(Integer.MAX_VALUE);
+    }
+
+    private Stream<Node> schedulable() {
+        return topology.nodes().stream().filter(Node::schedulable);
+    }
+
+    /** A node upgrade pauses between two drains, so a drain counts for the progress deadline after its end. */
+    private Optional<String> drain() {
+        return Stream.concat(topology.nodes().stream(), topology.removed().stream())
+                .filter(node -> node.drained().filter(this::isRecent).isPresent())
+                .findFirst()
+                .map(node -> "node " + node.name() + " is being drained, or was within the progress deadline");
+    }
+
+    /** A daemon that has just started has seen no drain, but the pods that one has moved. */
+    private Optional<String> recentStart() {
+        return situation.observed().members().stream()
+                .filter(member -> member.instance()
+                        .map(Instance::created)
+                        .filter(this::isRecent)
+                        .isPresent())
+                .findFirst()
+                .map(member -> "the pod of member " + member.id() + " is younger than the progress deadline");
+    }
+
+    private boolean isRecent(Instant time) {
+        return situation
+                .now()
+                .isBefore(time.plus(situation.desired().spec().rollout().progressDeadline()));
+    }
+
+    private Optional<String> alreadyTried() {
+        RebalanceAttempt last = predatesThisVersion()
+                ? attempt(null)
+                : situation.observed().status().memory().rebalance();
+        if (last == null || placement.crowding() < last.crowding()) {
+            return Optional.empty();
+        }
+        RebalanceAttempt again = attempt(last.member());
+        boolean wasNotEvicted = last.instance() != null && last.instance().equals(again.instance());
+        if (wasNotEvicted || !again.fingerprint().equals(last.fingerprint())) {
+            return Optional.empty();
+        }
+        return Optional.of((last.member() == null
+                        ? "an upgrade of ensembled restarts no server"
+                        : "member " + last.member() + " was evicted, and the scheduler found no better node. Check"
+                                + " the free CPU and memory of the other nodes")
+                + ". To go ahead: "
+                + Requests.command(
+                        situation.desired().id(),
+                        Requests.RECONCILE_NOW,
+                        situation.desired().generation() + ":$(date +%s)"));
+    }
+
+    /** Earlier versions reported no nodes. Their CRD drops the nodes and the attempt, so with it a restart of the daemon repeats nothing either. */
+    private boolean predatesThisVersion() {
+        return situation.observed().status().members().stream()
+                .anyMatch(member -> Boolean.TRUE.equals(member.ready()) && member.node() == null);
+    }
+
+    /** Returns the attempt to evict this member now; with null, the record of a placement that is left alone. */
+    private RebalanceAttempt attempt(Integer evicted) {
+        String instance = null;
+        StringBuilder others = new StringBuilder();
+        for (Member member : situation.observed().members()) {
+            String uid = member.instance().map(Instance::uid).orElse("none");
+            if (Objects.equals(evicted, member.id())) {
+                instance = uid;
+            } else {
+                others.append(uid).append(' ');
+            }
+        }
+        return new RebalanceAttempt(
+                evicted,
+                instance,
+                placement.crowding(),
+                Digest.of(
+                        others.toString(),
+                        Long.toString(situation.desired().generation()),
+                        situation.desired().requests().reconcileNow().orElse("")));
+    }
+}

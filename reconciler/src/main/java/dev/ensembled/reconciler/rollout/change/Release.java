@@ -1,0 +1,343 @@
+package dev.ensembled.reconciler.rollout.change;
+
+import dev.ensembled.reconciler.desired.Digest;
+import dev.ensembled.reconciler.observed.Instance;
+import dev.ensembled.reconciler.observed.Instance.Phase;
+import dev.ensembled.reconciler.observed.Instance.Problem;
+import dev.ensembled.reconciler.observed.Member;
+import dev.ensembled.reconciler.observed.ObjectState;
+import dev.ensembled.reconciler.observed.Revision;
+import dev.ensembled.reconciler.observed.Revisions;
+import dev.ensembled.reconciler.plan.Plan;
+import dev.ensembled.reconciler.plan.Plan.OutdatedMember;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.gate.DisruptionGates;
+import dev.ensembled.reconciler.rollout.gate.GateCheck;
+import dev.ensembled.reconciler.rollout.lifecycle.Restoration;
+import dev.ensembled.reconciler.rollout.lifecycle.Stop;
+import dev.ensembled.reconciler.rollout.situation.SanityFailures;
+import dev.ensembled.reconciler.rollout.situation.Situation;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.Memory;
+import dev.ensembled.reconciler.spec.model.Requests;
+import dev.ensembled.reconciler.spec.model.RollbackStatus;
+import java.time.Instant;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Decides which pod template an ensemble has (docs/invariants.md, rule 14). A pod that is lost comes back from that template, also while the daemon
+ * is down, so writing it is the release of a change.
+ *
+ * <ol>
+ *   <li>A revert to the tested revision is released at once, and so is the template of an ensemble that has never served.
+ *   <li>No other template is released while the servers are {@linkplain Stop stopped}, or starting all at once.
+ *   <li>A revision whose first servers have failed is withdrawn, and not released again while they are down. They stay as they are: they are the
+ *       evidence by which the ensemble stalls.
+ *   <li>A push that is newer than the failure of a member may be its fix, and is released at once.
+ *   <li>Any other change is released when the pause, the window, the first approval and the backup before an upgrade allow it. If they close
+ *       again before any server has got it, it is withdrawn.
+ * </ol>
+ */
+public final class Release {
+    /** The condition that is true while a release waits. Its time tells whether a member failed before the push. */
+    public static final String PENDING = "ReleasePending";
+
+    private static final Set<Problem> FAILURES =
+            EnumSet.of(Problem.IMAGE, Problem.BACK_OFF, Problem.HEAP_FULL, Problem.MEMORY_LIMIT);
+
+    private final Situation situation;
+    private final Revision revision;
+
+    private Release(Situation situation, Revision revision) {
+        this.situation = situation;
+        this.revision = revision;
+    }
+
+    /** Returns the step that writes the pod template; empty if there is nothing to release, or a gate holds it. */
+    static Optional<Decision> next(Situation situation) {
+        return situation
+                .observed()
+                .revisions()
+                .unreleased()
+                .filter(unreleased -> heldBy(situation).isEmpty())
+                .flatMap(unreleased -> situation.applying(
+                        unreleased.objects().stream()
+                                .filter(ObjectState::isPending)
+                                .toList(),
+                        true,
+                        "objects differ from the spec"));
+    }
+
+    /**
+     * Returns the step that saves the data before an upgrade, if a member has failed. Usually that waits until all members are healthy, but this one may
+     * need the release to become so.
+     */
+    static Optional<Decision> saveData(Situation situation) {
+        boolean isStuck = situation.observed().leader().isPresent()
+                && situation.counted().stream()
+                        .anyMatch(member -> situation.isPastDeadline(member)
+                                || SanityFailures.keepsFailingThrough(situation, member));
+        return heldBy(situation)
+                .filter(gate -> isStuck && gate.closedGate().orElseThrow() == Gate.BACKUP)
+                .flatMap(gate -> Upgrade.backup(situation))
+                .filter(backup -> backup.act().isPresent());
+    }
+
+    /** Returns the gate that holds the release; empty if there is nothing to release, or nothing holds it. */
+    public static Optional<Decision> heldBy(Situation situation) {
+        return situation.observed().revisions().unreleased().flatMap(unreleased -> new Release(
+                        situation, unreleased.revision())
+                .closedGate());
+    }
+
+    /** Returns what has to happen before a restart gives a member the wanted revision; empty if that is released. */
+    static Optional<Decision> pending(Situation situation) {
+        return heldBy(situation).or(() -> next(situation));
+    }
+
+    /** Returns the step that takes the pod template back to the tested revision; empty if it should stay. */
+    public static Optional<Decision> withdraw(Situation situation) {
+        Revisions revisions = situation.observed().revisions();
+        return revisions.fallback().flatMap(tested -> revisions
+                .target()
+                .flatMap(target -> new Release(situation, target).reasonToWithdraw())
+                .flatMap(reason -> situation.observed().objects().stream()
+                        .filter(ObjectState::isWorkload)
+                        .findFirst()
+                        .map(workload ->
+                                new Decision.Act(new EnsembleStep.Withdraw(tested, workload.version()), reason))));
+    }
+
+    /** Whether a new instance would be better than this outdated one: it gets the wanted revision, or returns to the tested one. */
+    public static boolean wouldHelp(Situation situation, OutdatedMember outdated) {
+        return situation
+                .observed()
+                .target()
+                .filter(target -> situation.isReleased()
+                        || (situation.isTested(target.id())
+                                && !outdated.instance().aspects().equals(target.aspects())))
+                .isPresent();
+    }
+
+    /** Whether this member runs the wanted revision, which is not tested yet, and on which no member works. */
+    public static boolean isFailingCanary(Situation situation, Member member) {
+        return situation
+                .observed()
+                .revisions()
+                .wanted()
+                .filter(wanted -> !situation.isTested(wanted.id()))
+                .map(wanted -> new Release(situation, wanted))
+                .filter(release -> release.runs(member) && release.isQuarantined())
+                .isPresent();
+    }
+
+    /** Returns the gate by which people keep every one of these members from being restarted; empty if one of them may be. */
+    static Optional<Decision> heldByPeople(Situation situation, List<Member> members) {
+        List<Optional<Decision>> gates = members.stream()
+                .sorted(Plan.BY_COST)
+                .map(member -> GateCheck.firstClosed(DisruptionGates.ofPeople(member), situation))
+                .toList();
+        return gates.isEmpty() || gates.contains(Optional.empty()) ? Optional.empty() : gates.get(0);
+    }
+
+    /** Identifies a revision that the platform may have no name for yet. */
+    public static String digest(Revision revision) {
+        return Digest.of(new TreeMap<>(revision.aspects()).toString());
+    }
+
+    private Optional<Decision> closedGate() {
+        boolean isNew = !situation.isBootstrapped()
+                || (Restoration.isBegun(situation)
+                        && !situation.observed().status().wasBootstrapped());
+        if (isNew || situation.isTested(revision.id())) {
+            return Optional.empty();
+        }
+        if (Stop.isRecorded(situation)) {
+            return awaitStart();
+        }
+        if (isQuarantined()) {
+            return Optional.of(new Decision.Wait(
+                    Gate.MEMBER_DOWN,
+                    "member " + canaries().get(0).id() + " has failed on this revision",
+                    Optional.empty()));
+        }
+        if (isStoppedByRollback()) {
+            return heldByPeople(situation, others())
+                    .or(() -> Optional.of(
+                            new Decision.Wait(Gate.RESTORE, "a rollback is in progress", Optional.empty())));
+        }
+        if (isStarting()) {
+            return awaitStart();
+        }
+        if (isFix()) {
+            return Optional.empty();
+        }
+        return Stop.holdsRelease(situation)
+                ? awaitStart()
+                : heldByPeople(situation, others()).or(this::awaitBackup);
+    }
+
+    private static Optional<Decision> awaitStart() {
+        return Optional.of(new Decision.Wait(
+                Gate.STOP,
+                "all servers would start on it at once, so it is rolled out after they have started",
+                Optional.empty()));
+    }
+
+    /**
+     * Whether all servers are starting at once, after a stop or a restore, or for all that a lost status tells. Once each has its instance, the failure of
+     * one ends that, since the release may be its fix.
+     */
+    private boolean isStarting() {
+        List<Member> members = situation.counted();
+        boolean isDown = situation.observed().status().sanityTested() == null
+                && !Restoration.isBegun(situation)
+                && members.stream().noneMatch(Member::isHealthy);
+        return isDown
+                && (members.stream().noneMatch(this::hasFailed)
+                        || members.stream().anyMatch(member -> member.instance().isEmpty() && !hasFailed(member)));
+    }
+
+    /** Until they serve again, all servers would start on this revision at once, and none has tested it. */
+    private boolean isStoppedByRollback() {
+        Memory memory = situation.observed().status().memory();
+        RollbackStatus rollback = memory.rollback();
+        if (rollback == null || rollback.to() == null) {
+            return false;
+        }
+        // The record outlives the rollback, and a later restore may need a new template.
+        String last = Objects.requireNonNullElse(memory.handledRestore(), "");
+        if (!rollback.inProgress() && !last.equals(rollback.request()) && !Requests.cancelsRestore(last)) {
+            return false;
+        }
+        return rollback.inProgress()
+                || situation.observed().replicas().count() == 0
+                || (situation.serving().isEmpty() && !isFix());
+    }
+
+    private Optional<Decision> awaitBackup() {
+        return Upgrade.backup(situation)
+                .map(backup -> backup.act().isEmpty()
+                        ? backup
+                        : new Decision.Wait(
+                                Gate.BACKUP, "the data has to be saved before the upgrade", Optional.empty()));
+    }
+
+    private Optional<String> reasonToWithdraw() {
+        if (canaries().isEmpty()) {
+            // After an eviction, the first member on this revision is still to come.
+            boolean isAtRest = situation.counted().stream().allMatch(Member::isHealthy);
+            boolean isHeld = !situation.isReleased()
+                    || situation.desired().spec().stopped()
+                    || closedGate().isPresent();
+            return isAtRest && isHeld
+                    ? Optional.of(
+                            "no server runs the revision " + revision.id() + ", and none may be restarted for it now")
+                    : Optional.empty();
+        }
+        return canaries().stream()
+                .filter(member -> isQuarantined() && (hasFailed(member) || failsSanityTest(member)))
+                .findFirst()
+                .map(member -> "member " + member.id() + " has failed on the revision " + revision.id());
+    }
+
+    /** The members on this revision. One without data starts on no revision, and shows nothing about this one. */
+    private List<Member> canaries() {
+        return situation.counted().stream()
+                .filter(member -> runs(member) && !member.lostItsData())
+                .toList();
+    }
+
+    private List<Member> others() {
+        return situation.counted().stream().filter(member -> !runs(member)).toList();
+    }
+
+    private boolean runs(Member member) {
+        return member.instance()
+                .filter(instance -> instance.aspects().equals(revision.aspects()))
+                .isPresent();
+    }
+
+    /**
+     * Whether no member works on this revision, and the tested one is still the better choice. If the members there are broken as well, this
+     * revision may be their fix, and need a quorum before it can show that.
+     */
+    private boolean isQuarantined() {
+        List<Member> canaries = canaries();
+        boolean noneWorks = !canaries.isEmpty()
+                && canaries.stream().allMatch(member -> !member.isHealthy() || failsSanityTest(member));
+        boolean noneStarts = canaries.stream()
+                .flatMap(member -> member.instance().stream())
+                .allMatch(instance -> instance.problem() == Problem.IMAGE);
+        return noneWorks
+                && others().stream()
+                        .filter(member -> member.instance()
+                                .map(instance -> situation.isTested(instance.revision()))
+                                .orElse(true))
+                        .anyMatch(member -> noneStarts || !hasFailed(member));
+    }
+
+    private boolean failsSanityTest(Member member) {
+        return SanityFailures.keepsFailingThrough(situation, member) && !SanityFailures.passedBefore(situation);
+    }
+
+    /** A paused rollout replaces only instances that never started. */
+    private boolean isFix() {
+        Instant pushed = pendingSince(situation, revision).map(Instant::parse).orElse(situation.now());
+        return others().stream()
+                .filter(member -> hasFailed(member) && !member.isUnknown() && !member.lostItsData())
+                .filter(member -> situation.pause().isEmpty()
+                        || member.instance()
+                                .map(instance -> instance.phase() == Phase.PENDING)
+                                .orElse(true))
+                .flatMap(member -> downSince(member).stream())
+                .anyMatch(since -> !since.isAfter(pushed));
+    }
+
+    /**
+     * Returns since when this revision has waited, by the status; empty if it was just pushed. That takes both a new spec and a new template: a template
+     * also changes with a Secret, and a spec with what no pod depends on.
+     */
+    public static Optional<String> pendingSince(Situation situation, Revision revision) {
+        return situation
+                .observed()
+                .status()
+                .condition(PENDING)
+                .filter(condition -> condition.message().contains(digest(revision))
+                        || Objects.equals(
+                                condition.observedGeneration(),
+                                situation.desired().generation()))
+                .map(Condition::lastTransitionTime);
+    }
+
+    private Optional<Instant> downSince(Member member) {
+        return member.instance()
+                .map(Instance::since)
+                .or(() -> situation.observed().status().missingSince(member.id()));
+    }
+
+    /** A member on the tested revision gets more time: it is more likely to wait for a node, or to have crashed by chance. */
+    private boolean hasFailed(Member member) {
+        if (member.instance().isEmpty()) {
+            return downSince(member)
+                    .filter(since -> !situation
+                            .now()
+                            .isBefore(since.plus(
+                                    situation.desired().spec().rollout().progressDeadline())))
+                    .isPresent();
+        }
+        Instance instance = member.instance().get();
+        boolean cannotRun = instance.phase() == Phase.CRASHED || instance.problem() == Problem.UNSCHEDULABLE;
+        return !member.isHealthy()
+                && (situation.isPastDeadline(member)
+                        || (!member.serves() && FAILURES.contains(instance.problem()))
+                        || (cannotRun && !situation.isTested(instance.revision())));
+    }
+}

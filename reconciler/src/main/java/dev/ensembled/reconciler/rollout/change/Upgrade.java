@@ -1,0 +1,67 @@
+package dev.ensembled.reconciler.rollout.change;
+
+import dev.ensembled.reconciler.observed.Member;
+import dev.ensembled.reconciler.observed.Member.HostPort;
+import dev.ensembled.reconciler.plan.Plan.OutdatedMember;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
+import dev.ensembled.reconciler.rollout.gate.DisruptionGates;
+import dev.ensembled.reconciler.rollout.lifecycle.DueBackup;
+import dev.ensembled.reconciler.rollout.situation.Situation;
+import dev.ensembled.reconciler.rollout.situation.Versions;
+import java.util.Optional;
+
+/** Saves the data before the first restart of an upgrade. {@link Versions} rejects downgrades, and {@link DisruptionGates} has the soak period. */
+public final class Upgrade {
+    private static final String FIRST_WITH_SNAPSHOTS = "3.9";
+    /** An older server does not compress its snapshots. */
+    private static final String FIRST_WITH_BACKUPS = "3.6";
+
+    private Upgrade() {}
+
+    /**
+     * Before the first member of an upgrade is restarted, the data is backed up; or, where there are no backups, one member writes
+     * its data to its own disk.
+     */
+    public static Optional<Decision> backup(Situation situation) {
+        String wanted = situation.desired().spec().version();
+        boolean alreadyStarted = Versions.upgraded(situation, wanted).findAny().isPresent();
+        // While no server answers, only the status tells whether this is an upgrade.
+        boolean ranAlready = situation.serving().isEmpty()
+                && wanted.equals(situation.observed().status().memory().version());
+        if (alreadyStarted
+                || ranAlready
+                || (situation.isReleased() && situation.plan().restarts().isEmpty())) {
+            return Optional.empty();
+        }
+        boolean hasBackups = situation.desired().spec().backup() != null
+                && situation.serving().stream()
+                        .allMatch(serving -> Versions.minor(serving.version()) >= Versions.minor(FIRST_WITH_BACKUPS));
+        return hasBackups ? DueBackup.beforeUpgrade(situation, wanted) : snapshot(situation, wanted);
+    }
+
+    private static Optional<Decision> snapshot(Situation situation, String wanted) {
+        boolean hasAdminServer =
+                "true".equals(situation.desired().spec().config().get("admin.enableServer"));
+        boolean taken = wanted.equals(situation.observed().status().memory().snapshotFor());
+        // Servers of a former owner do not know the super user, who may take a snapshot.
+        if (!hasAdminServer || taken || situation.plan().hasServersOfFormerOwner()) {
+            return Optional.empty();
+        }
+        return situation.plan().restarts().stream()
+                .map(OutdatedMember::member)
+                .filter(member -> member.server()
+                        .serving()
+                        .filter(serving -> Versions.minor(serving.version()) >= Versions.minor(FIRST_WITH_SNAPSHOTS))
+                        .isPresent())
+                .filter(member -> member.clientAddress().isPresent())
+                .findFirst()
+                .map(member -> new Decision.Act(
+                        new MemberStep.Snapshot(member.id(), address(member), wanted),
+                        "the ensemble is about to be upgraded to " + wanted));
+    }
+
+    private static HostPort address(Member member) {
+        return member.clientAddress().orElseThrow();
+    }
+}

@@ -1,0 +1,178 @@
+package dev.ensembled.reconciler.rollout.change;
+
+import static java.util.stream.Collectors.joining;
+
+import dev.ensembled.reconciler.desired.LogVolume;
+import dev.ensembled.reconciler.observed.Backups.Filling;
+import dev.ensembled.reconciler.observed.Instance;
+import dev.ensembled.reconciler.observed.ObjectState.State;
+import dev.ensembled.reconciler.observed.Volume;
+import dev.ensembled.reconciler.observed.Volume.Origin;
+import dev.ensembled.reconciler.plan.Plan.OutdatedMember;
+import dev.ensembled.reconciler.plan.RestartReason;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.lifecycle.Restoration;
+import dev.ensembled.reconciler.rollout.situation.Rejection;
+import dev.ensembled.reconciler.rollout.situation.Situation;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Expands volumes: the claims first; when the file systems have grown, the StatefulSet is recreated around its pods,
+ * since its claim templates are immutable. No server is restarted for it, unless its storage requires that: then once,
+ * and no other server before that volume has grown.
+ *
+ * <p>Volumes never shrink; they can only be {@linkplain VolumeReplacement replaced}. The API server refuses a spec that asks for less than it did before and than the smallest
+ * volume has, so that a growth that fails can be reverted. A volume that is larger than the spec asks for is used as it
+ * is.
+ */
+final class VolumeGrowth {
+
+    private VolumeGrowth() {}
+
+    /** A volume that has not grown yet, and the instance that uses it. */
+    private record Growing(Volume volume, Instance instance) {
+
+        boolean restartDidNotHelp() {
+            return volume.hasNotGrownWith(instance);
+        }
+
+        String describe() {
+            String state = restartDidNotHelp()
+                    ? ": its server was restarted, and the volume has not grown"
+                    : ": the volume has not grown yet";
+            return volume.claim() + state + (volume.failure().isBlank() ? "" : ": " + volume.failure());
+        }
+    }
+
+    static Optional<Decision> expand(Situation situation) {
+        return kept(situation)
+                .filter(volume -> volume.requestedBytes() < wanted(situation, volume)
+                        || requestsMoreThanWanted(volume, wanted(situation, volume)))
+                .findFirst()
+                .map(volume -> new Decision.Act(
+                        new EnsembleStep.Expand(volume, wanted(situation, volume)),
+                        "the spec asks for a larger volume"));
+    }
+
+    /**
+     * Kubernetes permits lowering a request that the storage cannot fulfil, as long as the new request still makes the
+     * volume grow.
+     */
+    private static boolean requestsMoreThanWanted(Volume volume, long wanted) {
+        return !volume.failure().isBlank() && volume.requestedBytes() > wanted && volume.capacityBytes() < wanted;
+    }
+
+    /**
+     * Recreates the StatefulSet at once, if a server, or a restore, waits for a volume that was never made: while nothing exists of it, the spec may still
+     * ask for another one, and no server can start before that.
+     */
+    static Optional<Decision> begin(Situation situation) {
+        Set<Integer> instances = situation.observed().instances();
+        Filling.State filling = situation.observed().backups().filling().state();
+        boolean isNotRestored = Restoration.isBegun(situation)
+                && (filling == Filling.State.FAILED || filling == Filling.State.NOT_BEGUN);
+        boolean missing = situation.observed().volumes().stream()
+                .anyMatch(volume ->
+                        volume.capacityBytes() == 0 && (isNotRestored || instances.contains(volume.member())));
+        return missing
+                ? recreate(situation, "a server waits for a volume that the spec does not ask for")
+                : Optional.empty();
+    }
+
+    private static Optional<Decision> recreate(Situation situation, String reason) {
+        return situation.observed().objects().stream()
+                .filter(object -> object.state() == State.LAGGING)
+                .findFirst()
+                .map(set -> new Decision.Act(
+                        new EnsembleStep.RecreateStatefulSet(situation.replicas(), set.version()),
+                        reason + ", and " + set.label() + " still has the previous volume claim templates"));
+    }
+
+    /**
+     * Recreates the StatefulSet when the file systems have grown. The rollout waits for them only when no restart is
+     * left: a restart may be what lets them grow, and storage that fails to grow holds no other change.
+     */
+    static Optional<Decision> finish(Situation situation) {
+        List<Growing> growing = growing(situation);
+        if (growing.isEmpty()) {
+            return recreate(situation, "no volume is growing")
+                    .map(step -> movesLog(situation)
+                            ? Release.heldByPeople(situation, situation.counted())
+                                    .orElse(step)
+                            : step);
+        }
+        return situation.plan().restarts().isEmpty()
+                ? Rejection.any(situation).or(() -> Optional.of(held(situation, growing)))
+                : Optional.empty();
+    }
+
+    /** The pod template changes with the claim templates when the transaction log gets its own volume, or gives it up: that is a release. */
+    private static boolean movesLog(Situation situation) {
+        boolean hasLog = situation.observed().volumes().stream().anyMatch(Volume::isOfLog);
+        return situation.desired().spec().storage().log() == null
+                ? situation
+                        .observed()
+                        .target()
+                        .filter(target -> LogVolume.hasLeft(target.aspects()))
+                        .isPresent()
+                : !hasLog;
+    }
+
+    /** If one restart did not make a volume grow, further restarts would not either. */
+    static Optional<Decision> persisting(Situation situation, OutdatedMember next) {
+        List<Growing> unchanged =
+                growing(situation).stream().filter(Growing::restartDidNotHelp).toList();
+        return unchanged.isEmpty() || !next.reasons().equals(List.of(RestartReason.VOLUME_GROWS))
+                ? Optional.empty()
+                : Optional.of(held(situation, unchanged));
+    }
+
+    /** A person has to act if the platform reports a failure, or if not even a restart helped in time. */
+    private static Decision held(Situation situation, List<Growing> growing) {
+        String reason = growing.stream().map(Growing::describe).collect(joining("; "));
+        boolean failed =
+                growing.stream().anyMatch(each -> !each.volume().failure().isBlank());
+        Optional<Instant> deadline = growing.stream()
+                .filter(Growing::restartDidNotHelp)
+                .map(each -> each.instance()
+                        .created()
+                        .plus(situation.desired().spec().rollout().progressDeadline()))
+                .min(Instant::compareTo);
+        boolean late = deadline.filter(due -> !situation.now().isBefore(due)).isPresent();
+        return failed || late
+                ? new Decision.Stalled(Gate.VOLUME_GROWTH, reason + ". Repair the storage; see the events of the PVC")
+                : new Decision.Wait(Gate.VOLUME_GROWTH, reason + "; see the events of the PVC", deadline);
+    }
+
+    /** Only volumes that a server uses: the file system of a claim that is left over grows when it is used again. */
+    private static List<Growing> growing(Situation situation) {
+        return kept(situation)
+                .filter(volume -> volume.capacityBytes() > 0)
+                .filter(volume -> volume.capacityBytes() < wanted(situation, volume))
+                .flatMap(volume -> situation.observed().members().stream()
+                        .filter(member -> member.id() == volume.member())
+                        .flatMap(member -> member.instance().stream())
+                        .map(instance -> new Growing(volume, instance)))
+                .toList();
+    }
+
+    /** The volumes that are not replaced, not deleted, and not left by their transaction log. */
+    private static Stream<Volume> kept(Situation situation) {
+        boolean hasLog = situation.desired().spec().storage().log() != null;
+        return situation.observed().volumes().stream()
+                .filter(volume -> hasLog || !volume.isOfLog())
+                .filter(volume -> volume.origin() != Origin.DELETED)
+                .filter(volume ->
+                        !VolumeReplacement.isReplaced(situation.desired().spec().storage(), volume));
+    }
+
+    private static long wanted(Situation situation, Volume volume) {
+        return situation.desired().spec().storage().bytes(volume.isOfLog());
+    }
+}

@@ -1,0 +1,100 @@
+package dev.ensembled.reconciler.rollout.change;
+
+import dev.ensembled.reconciler.observed.Instance;
+import dev.ensembled.reconciler.observed.Member;
+import dev.ensembled.reconciler.observed.Volume;
+import dev.ensembled.reconciler.observed.Volume.Origin;
+import dev.ensembled.reconciler.plan.Plan;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
+import dev.ensembled.reconciler.rollout.gate.DisruptionGates;
+import dev.ensembled.reconciler.rollout.gate.GateCheck;
+import dev.ensembled.reconciler.rollout.membership.StartPermits;
+import dev.ensembled.reconciler.rollout.situation.Situation;
+import dev.ensembled.reconciler.spec.model.StorageSpec;
+import dev.ensembled.reconciler.spec.model.StorageSpec.Replacement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Gives servers other volumes, one server after the other, where a volume cannot become what the spec asks for: it has another
+ * class, is larger, or a person has deleted its claim. Only with {@code spec.storage.replacement: Rolling}.
+ *
+ * <p>The server comes back with a blank disk, and is removed from the membership; then it
+ * {@linkplain StartPermits joins} with the data of the leader. So the others have to do without it, and to have the data.
+ */
+final class VolumeReplacement {
+    private VolumeReplacement() {}
+
+    /** Whether a volume is replaced, now or after the StatefulSet has the other claim templates. */
+    static boolean isReplaced(StorageSpec wanted, Volume volume) {
+        boolean isLeft = volume.isOfLog() && wanted.log() == null;
+        return wanted.replacement() == Replacement.Rolling
+                && !isLeft
+                && (volume.origin() == Origin.DELETED || cannotBecome(wanted, volume));
+    }
+
+    private static boolean cannotBecome(StorageSpec wanted, Volume volume) {
+        String storageClass = wanted.storageClassName(volume.isOfLog());
+        boolean other = storageClass != null && !storageClass.equals(volume.storageClass());
+        // A claim whose growth failed requests more than it has, and a provisioner may give more than was requested
+        return other || Math.min(volume.requestedBytes(), volume.capacityBytes()) > wanted.bytes(volume.isOfLog());
+    }
+
+    /**
+     * Returns the replacement of the next member's volumes, or the gate that holds it; empty if none has to be replaced. A claim that is
+     * as new as the claim templates would be the same once more.
+     */
+    static Optional<Decision> next(Situation situation) {
+        return deletedClaim(situation).or(() -> nextMember(situation));
+    }
+
+    private static Optional<Decision> nextMember(Situation situation) {
+        Set<Integer> instances = situation.observed().instances();
+        List<Volume> due = situation.observed().volumes().stream()
+                .filter(volume -> instances.contains(volume.member()))
+                .filter(volume -> volume.origin() != Origin.PRESENT)
+                .filter(volume -> isReplaced(situation.desired().spec().storage(), volume))
+                .toList();
+        return situation.observed().members().stream()
+                .filter(Member::serves)
+                .filter(member -> due.stream().anyMatch(volume -> volume.member() == member.id()))
+                .min(Plan.BY_COST)
+                .flatMap(member -> member.instance().map(instance -> GateCheck.firstClosed(gates(member), situation)
+                        .orElseGet(() -> replace(member, instance, due))));
+    }
+
+    /** The data of a deleted claim exists only until its pod ends, which ensembled does not cause without being asked to. */
+    private static Optional<Decision> deletedClaim(Situation situation) {
+        return situation.observed().volumes().stream()
+                .filter(volume -> volume.origin() == Origin.DELETED)
+                // The daemon itself deletes the claims of members that leave.
+                .filter(volume -> situation.isWanted(volume.member())
+                        && situation.observed().instances().contains(volume.member()))
+                .filter(volume -> situation.desired().spec().storage().replacement() != Replacement.Rolling)
+                .findFirst()
+                .map(volume -> new Decision.Stalled(
+                        Gate.VOLUME_REPLACEMENT,
+                        "PVC " + volume.claim()
+                                + " was deleted, and will be gone once its pod ends. Set the reclaim policy of its volume to"
+                                + " Retain, so that the data stays; then set spec.storage.replacement to Rolling, which gives member "
+                                + volume.member() + " a new volume"));
+    }
+
+    private static Decision replace(Member member, Instance instance, List<Volume> due) {
+        List<String> claims = due.stream().map(Volume::claim).toList();
+        return new Decision.Act(
+                new MemberStep.ReplaceVolumes(member.id(), instance, member.leads(), claims, claims, List.of()),
+                "the spec asks for storage that these volumes cannot become");
+    }
+
+    private static List<GateCheck> gates(Member member) {
+        List<GateCheck> gates = new ArrayList<>(DisruptionGates.of(member));
+        gates.add(new GateCheck(
+                Gate.VOLUME_REPLACEMENT, situation -> DisruptionGates.othersHaveTheData(situation, member)));
+        return gates;
+    }
+}

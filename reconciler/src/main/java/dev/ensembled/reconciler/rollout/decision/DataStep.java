@@ -1,0 +1,167 @@
+package dev.ensembled.reconciler.rollout.decision;
+
+import dev.ensembled.reconciler.observed.Instance;
+import dev.ensembled.reconciler.observed.Membership;
+import dev.ensembled.reconciler.observed.Observed;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.Memory;
+import dev.ensembled.reconciler.spec.model.FailedSanityTest;
+import dev.ensembled.reconciler.spec.model.RestoreSource;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** A step that tests, backs up or restores the data. The sanity test or a backup job takes it, not the platform. */
+public sealed interface DataStep extends Step {
+
+    /**
+     * The sanity test: write through one server, sync and read the value back through another.
+     *
+     * @param fingerprint identifies the instances, the configuration and the epoch for which a success holds
+     */
+    record RunSanityTest(int writer, int reader, String fingerprint) implements DataStep {
+        @Override
+        public <T> T accept(Visitor<T> visitor) {
+            return visitor.visit(this);
+        }
+
+        @Override
+        public Optional<FailedSanityTest> failure(
+                EnsembleStatus before, boolean ofWriter, boolean refused, Instant now) {
+            FailedSanityTest last = before.memory().failedSanityTest();
+            boolean failedBefore = last != null
+                    && Fingerprint.parse(fingerprint).hasSameServers(Fingerprint.parse(last.fingerprint()))
+                    && last.since() != null;
+            String since = failedBefore
+                    ? last.since()
+                    : now.truncatedTo(ChronoUnit.SECONDS).toString();
+            return Optional.of(new FailedSanityTest(fingerprint, since, ofWriter ? writer : reader, refused));
+        }
+
+        @Override
+        public boolean repeatsTestIn(EnsembleStatus status) {
+            return Fingerprint.parse(fingerprint).hasSameServers(Fingerprint.parse(status.sanityTested()));
+        }
+
+        @Override
+        public StepKind kind() {
+            return StepKind.RunningSanityTest;
+        }
+
+        /** If all members run the same revision, that revision has passed the test. */
+        @Override
+        public EnsembleStatus recordIn(EnsembleStatus status, Observed observed) {
+            Memory passed = status.memory().failing(null);
+            List<String> revisions = observed.members().stream()
+                    .flatMap(member -> member.instance().stream())
+                    .map(Instance::revision)
+                    .distinct()
+                    .toList();
+            return status.withSanityTested(fingerprint)
+                    .withMemory(revisions.size() == 1 ? passed.sanityTestedAt(revisions.get(0)) : passed);
+        }
+
+        @Override
+        public String describe() {
+            return "sanity test: write through member " + writer + ", read back through member " + reader;
+        }
+    }
+
+    /**
+     * Make a backup. It goes on after this step, beside the servers.
+     *
+     * @param upgrade the version before whose upgrade it is made; empty if it is made for another reason
+     * @param request the request that asked for it; empty if none did
+     * @param rollback the backup to which the ensemble is about to be rolled back; empty if it is made for another reason
+     * @param stop the generation of the spec that is about to stop the ensemble; empty if it is made for another reason
+     */
+    record BackUp(Optional<String> upgrade, Optional<String> request, Optional<String> rollback, Optional<Long> stop)
+            implements DataStep {
+        public BackUp(Optional<String> upgrade, Optional<String> request) {
+            this(upgrade, request, Optional.empty(), Optional.empty());
+        }
+
+        @Override
+        public <T> T accept(Visitor<T> visitor) {
+            return visitor.visit(this);
+        }
+
+        @Override
+        public StepKind kind() {
+            return StepKind.BackingUp;
+        }
+
+        @Override
+        public String describe() {
+            return "back up the data"
+                    + upgrade.map(version -> " before the upgrade to " + version)
+                            .or(() -> rollback.map(backup -> " before the rollback to " + backup))
+                            .or(() -> stop.map(generation -> " before the stop"))
+                            .orElse("");
+        }
+    }
+
+    /**
+     * Read a backup or the data of a member, to learn whether it can be restored. It goes on after this step, and writes no volume.
+     *
+     * @param servers whose volumes must be within reach; none while servers still use them
+     */
+    record CheckBackup(RestoreSource from, Set<Integer> servers) implements DataStep {
+        public CheckBackup {
+            servers = Set.copyOf(servers);
+        }
+
+        @Override
+        public <T> T accept(Visitor<T> visitor) {
+            return visitor.visit(this);
+        }
+
+        @Override
+        public StepKind kind() {
+            return StepKind.CheckingBackup;
+        }
+
+        @Override
+        public String describe() {
+            return "check " + from.describe();
+        }
+    }
+
+    /**
+     * Put a backup on all volumes of the ensemble. It goes on after this step, while no server runs.
+     *
+     * @param servers the ids of those that have volumes, or get some. One that is not in the membership may join later, and must not begin
+     *     with the former data
+     * @param epoch the lowest that the volumes may get; {@link Epochs#forData} raises it if the data is ahead of the status
+     */
+    record FillVolumes(RestoreSource from, Set<Integer> servers, Membership membership, long epoch)
+            implements DataStep {
+        public FillVolumes {
+            servers = Set.copyOf(servers);
+        }
+
+        @Override
+        public <T> T accept(Visitor<T> visitor) {
+            return visitor.visit(this);
+        }
+
+        @Override
+        public StepKind kind() {
+            return StepKind.FillingVolumes;
+        }
+
+        /** The membership in the former data no longer holds. */
+        @Override
+        public EnsembleStatus recordIn(EnsembleStatus status, Observed observed) {
+            return status.withMembership(
+                    membership.voters(), membership.observers(), Long.toHexString(epoch << Integer.SIZE));
+        }
+
+        @Override
+        public String describe() {
+            return "put " + from.describe() + " on the volumes";
+        }
+    }
+}

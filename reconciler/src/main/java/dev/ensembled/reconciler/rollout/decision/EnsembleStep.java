@@ -1,0 +1,255 @@
+package dev.ensembled.reconciler.rollout.decision;
+
+import static java.util.stream.Collectors.joining;
+
+import dev.ensembled.reconciler.observed.Member.HostPort;
+import dev.ensembled.reconciler.observed.Membership;
+import dev.ensembled.reconciler.observed.ObjectState;
+import dev.ensembled.reconciler.observed.ObjectState.State;
+import dev.ensembled.reconciler.observed.ObjectVersion;
+import dev.ensembled.reconciler.observed.Observed;
+import dev.ensembled.reconciler.observed.Observed.Replicas;
+import dev.ensembled.reconciler.observed.Revision;
+import dev.ensembled.reconciler.observed.Volume;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** A step that a platform takes on the ensemble's objects, volumes, membership or znodes. Rules are those of docs/invariants.md. */
+public sealed interface EnsembleStep extends Step.OfPlatform {
+
+    /**
+     * Apply these objects, and delete those of them that are surplus. Stops no server. An object that is rejected keeps only those from
+     * being applied that need it.
+     *
+     * @param replicas the minimum number of replicas, from member 1 on; replicas that exist are kept
+     * @param tolerated how many members may be unavailable at once by the committed membership
+     * @param releases whether the pod template becomes what the spec asks for (rule 14); otherwise an existing one stays as it is
+     */
+    record Apply(List<ObjectState> objects, int replicas, int tolerated, boolean releases) implements EnsembleStep {
+        public Apply {
+            objects = List.copyOf(objects);
+        }
+
+        @Override
+        public <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X {
+            return visitor.visit(this);
+        }
+
+        @Override
+        public StepKind kind() {
+            return StepKind.ApplyingObjects;
+        }
+
+        @Override
+        public EnsembleStatus recordIn(EnsembleStatus status, Observed observed) {
+            long repairs = objects.stream()
+                    .filter(object -> object.state() == State.DRIFTED)
+                    .count();
+            return repairs == 0 ? status : status.withMoreDriftRepairs(repairs);
+        }
+
+        @Override
+        public String describe() {
+            return Stream.of(labels("apply ", false), labels("delete ", true))
+                    .flatMap(Optional::stream)
+                    .collect(joining("; "));
+        }
+
+        /** A StatefulSet that is rejected for its new pod template can still be written with the present one. */
+        @Override
+        public String key() {
+            return releases ? describe() + ", with the pod template" : describe();
+        }
+
+        private Optional<String> labels(String verb, boolean surplus) {
+            return objects.stream()
+                    .filter(object -> (object.state() == State.SURPLUS) == surplus)
+                    .map(ObjectState::label)
+                    .reduce((all, label) -> all + ", " + label)
+                    .map(verb::concat);
+        }
+    }
+
+    /**
+     * Return the pod template to a former revision, so that an instance that is lost comes back on that one (rule 14). Stops no server.
+     *
+     * @param observed the version in which the object with the pod template was observed
+     */
+    record Withdraw(Revision to, ObjectVersion observed) implements EnsembleStep {
+        @Override
+        public <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X {
+            return visitor.visit(this);
+        }
+
+        @Override
+        public StepKind kind() {
+            return StepKind.WithdrawingRevision;
+        }
+
+        @Override
+        public String describe() {
+            return "return the pod template to the tested revision " + to.id();
+        }
+    }
+
+    /**
+     * Change the committed membership by one member, or the way in which votes are counted (rule 8), or where clients connect. Does nothing if
+     * the committed membership is no longer {@code from}.
+     *
+     * @param leader the server that gets the request: a leader answers whether the change was committed
+     */
+    record Reconfigure(MembershipChange change, int member, Membership from, Membership to, HostPort leader)
+            implements EnsembleStep {
+        @Override
+        public <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X {
+            return visitor.visit(this);
+        }
+
+        @Override
+        public Optional<Integer> affectedMember() {
+            return change.isOfAll() ? Optional.empty() : Optional.of(member);
+        }
+
+        @Override
+        public StepKind kind() {
+            return StepKind.ReconfiguringMembership;
+        }
+
+        @Override
+        public String describe() {
+            return change.describe(member, to);
+        }
+    }
+
+    /**
+     * End the instances of replicas that are neither wanted nor members any more. Their volumes stay. Does nothing if
+     * the number of replicas is no longer the observed one.
+     *
+     * @param replicas how many replicas remain, from member 1 on
+     */
+    record ScaleDown(Replicas observed, int replicas, List<Integer> members) implements EnsembleStep {
+        public ScaleDown {
+            members = List.copyOf(members);
+        }
+
+        @Override
+        public <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X {
+            return visitor.visit(this);
+        }
+
+        @Override
+        public Optional<Integer> affectedMember() {
+            return members.size() == 1 ? Optional.of(members.get(0)) : Optional.empty();
+        }
+
+        @Override
+        public StepKind kind() {
+            return StepKind.ScalingDown;
+        }
+
+        @Override
+        public String describe() {
+            if (members.isEmpty() && replicas == 0) {
+                return "stop all servers for the restore";
+            }
+            return "scale down " + (members.size() == 1 ? "member " : "members ")
+                    + String.join(", ", members.stream().map(String::valueOf).toList());
+        }
+    }
+
+    /** End all servers, and record that they stay stopped. For a platform, this is a scale-down that keeps all volumes. */
+    record StopServers(Replicas observed) implements EnsembleStep {
+        @Override
+        public <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X {
+            return visitor.visit(new ScaleDown(observed, 0, List.of()));
+        }
+
+        @Override
+        public StepKind kind() {
+            return StepKind.StoppingServers;
+        }
+
+        @Override
+        public EnsembleStatus recordIn(EnsembleStatus status, Observed seen) {
+            return status.stopped(true);
+        }
+
+        @Override
+        public String describe() {
+            return "stop all servers: an outage until spec.stopped is removed";
+        }
+    }
+
+    /** Expand a volume. Stops no server. */
+    record Expand(Volume volume, long bytes) implements EnsembleStep {
+        @Override
+        public <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X {
+            return visitor.visit(this);
+        }
+
+        @Override
+        public Optional<Integer> affectedMember() {
+            return Optional.of(volume.member());
+        }
+
+        @Override
+        public StepKind kind() {
+            return StepKind.ExpandingVolume;
+        }
+
+        @Override
+        public String describe() {
+            return "expand " + volume.claim() + " to " + bytes + " bytes";
+        }
+    }
+
+    /**
+     * Delete and create the StatefulSet around its running pods, since its volumeClaimTemplates are immutable.
+     *
+     * @param replicas the minimum number of its replicas, also if the StatefulSet was deleted meanwhile
+     * @param observed the version in which the StatefulSet was observed
+     */
+    record RecreateStatefulSet(int replicas, ObjectVersion observed) implements EnsembleStep {
+        @Override
+        public <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X {
+            return visitor.visit(this);
+        }
+
+        @Override
+        public StepKind kind() {
+            return StepKind.RecreatingStatefulSet;
+        }
+
+        @Override
+        public String describe() {
+            return "recreate the StatefulSet around its running pods";
+        }
+    }
+
+    /** Create a znode for clients, and its parents, unless they exist. */
+    record CreateChroot(String path, HostPort leader) implements EnsembleStep {
+        @Override
+        public <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X {
+            return visitor.visit(this);
+        }
+
+        @Override
+        public StepKind kind() {
+            return StepKind.CreatingChroot;
+        }
+
+        @Override
+        public EnsembleStatus recordIn(EnsembleStatus status, Observed observed) {
+            Stream<String> created = Stream.concat(status.memory().chroots().stream(), Stream.of(path));
+            return status.withMemory(
+                    status.memory().withChroots(created.distinct().sorted().toList()));
+        }
+
+        @Override
+        public String describe() {
+            return "create the chroot " + path + " unless it exists";
+        }
+    }
+}

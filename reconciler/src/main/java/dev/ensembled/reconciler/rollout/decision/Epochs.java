@@ -1,0 +1,52 @@
+package dev.ensembled.reconciler.rollout.decision;
+
+import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.MemberStatus;
+import dev.ensembled.reconciler.spec.model.Zxid;
+import java.util.Optional;
+import java.util.stream.LongStream;
+
+/**
+ * The epoch with which restored servers start. The epoch is the upper half of a zxid, and must be above every epoch that a client or a surviving
+ * member has seen: a server rejects a client that knows a newer zxid, and a member rejects a leader with a lower epoch.
+ */
+public final class Epochs {
+    /** More elections than can have happened since the last status report, or since a backup. */
+    public static final long FAR_AHEAD = 1000;
+
+    /** A zxid is a signed number. The margin leaves room for the elections after the restore. */
+    private static final long HIGHEST = Integer.MAX_VALUE - 1_000_000;
+
+    private Epochs() {}
+
+    /** The highest epoch in the status. The config version has the epoch of the leader that committed it, or that of the last restore. */
+    public static long known(EnsembleStatus status) {
+        return LongStream.concat(
+                        LongStream.of(Zxid.parse(status.configVersion())),
+                        status.members().stream().mapToLong(MemberStatus::zxidOrZero))
+                .map(zxid -> zxid >>> Integer.SIZE)
+                .max()
+                .orElse(0);
+    }
+
+    /** Returns the epoch that the next restore needs, judging by the status alone. */
+    public static long next(EnsembleStatus status) {
+        return known(status) + FAR_AHEAD;
+    }
+
+    /** Returns the epoch for data with this zxid. The data may be ahead of the status, for example if it is another ensemble's. */
+    public static long forData(long planned, String zxid) {
+        return Math.max(planned, (Zxid.parse(zxid) >>> Integer.SIZE) + FAR_AHEAD);
+    }
+
+    /** Returns why servers cannot start with this data, and what to do; empty if they can. */
+    public static Optional<String> overflow(long planned, String zxid) {
+        long epoch = forData(planned, zxid);
+        if (epoch <= HIGHEST) {
+            return Optional.empty();
+        }
+        return Optional.of("the servers would need epoch " + epoch + ", and zxids overflow soon after epoch " + HIGHEST
+                + ": restore " + (forData(0, zxid) <= HIGHEST ? "a backup" : "an older backup")
+                + " into a new ensemble, and restart the clients (docs/backups.md#restore-into-a-new-ensemble)");
+    }
+}

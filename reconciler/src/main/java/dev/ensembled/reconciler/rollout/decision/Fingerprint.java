@@ -1,0 +1,45 @@
+package dev.ensembled.reconciler.rollout.decision;
+
+import dev.ensembled.reconciler.observed.Member;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * What a sanity test holds for. The status stores it as {@code INSTANCES@EPOCH/VERSION}. The epoch precedes the slash because older daemons and
+ * rollback requests read the version from the end.
+ *
+ * @param instances a digest of the members' instances, or the name of the leader if only the leader was tested
+ * @param epoch of the leader, in hexadecimal; empty if there is no leader, or if an older daemon ran the test
+ * @param configVersion of the committed membership, in hexadecimal
+ */
+public record Fingerprint(String instances, String epoch, String configVersion) {
+    private static final Pattern TEXT = Pattern.compile("([^@/]*)(?:@([^/]*))?/(.*)");
+
+    /** Reads a stored fingerprint. Null and malformed text give one that matches no ensemble. */
+    public static Fingerprint parse(String text) {
+        Matcher parts = TEXT.matcher(text == null ? "" : text);
+        return parts.matches()
+                ? new Fingerprint(parts.group(1), parts.group(2) == null ? "" : parts.group(2), parts.group(3))
+                : new Fingerprint(String.valueOf(text), "", "");
+    }
+
+    /** Returns the fingerprint of a test through the leader alone, which holds only for the membership. */
+    public static Fingerprint ofLeaderAlone(Member leader) {
+        long version = leader.server().serving().orElseThrow().configVersion();
+        return new Fingerprint("member-" + leader.id(), "", Long.toHexString(version));
+    }
+
+    /** Whether both have the same instances and membership, whatever elections lie between them. */
+    public boolean hasSameServers(Fingerprint other) {
+        return instances.equals(other.instances) && configVersion.equals(other.configVersion);
+    }
+
+    public boolean hasConfigVersion(long version) {
+        return configVersion.equals(Long.toHexString(version));
+    }
+
+    @Override
+    public String toString() {
+        return instances + (epoch.isEmpty() ? "" : "@" + epoch) + "/" + configVersion;
+    }
+}

@@ -1,0 +1,212 @@
+package dev.ensembled.reconciler.rollout.decision;
+
+import dev.ensembled.reconciler.observed.Instance;
+import dev.ensembled.reconciler.observed.Instance.StartPermit;
+import dev.ensembled.reconciler.observed.Member.HostPort;
+import dev.ensembled.reconciler.observed.Membership;
+import dev.ensembled.reconciler.observed.Observed;
+import dev.ensembled.reconciler.plan.RestartReason;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import java.util.List;
+import java.util.Optional;
+
+/** A step that a platform takes for one member. Rules are those of docs/invariants.md. */
+public sealed interface MemberStep extends Step.OfPlatform {
+    int member();
+
+    @Override
+    default Optional<Integer> affectedMember() {
+        return Optional.of(member());
+    }
+
+    /**
+     * Permit an instance to start a server that has no data of its own, or restored data (rule 10).
+     *
+     * @param membership with which the server starts: the bootstrap membership; or the committed one, of which it is
+     *     not a member and to which it adds itself as an observer
+     */
+    record PermitStart(int member, Instance instance, StartPermit permit, Membership membership) implements MemberStep {
+        @Override
+        public <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X {
+            return visitor.visit(this);
+        }
+
+        @Override
+        public StepKind kind() {
+            return StepKind.PermittingStart;
+        }
+
+        @Override
+        public String describe() {
+            return "permit member " + member + " to start "
+                    + switch (permit) {
+                        case BOOTSTRAP -> "as a bootstrap member";
+                        case JOIN -> "as a learner";
+                        case RESTORE -> "with its restored data";
+                    };
+        }
+    }
+
+    /** Make a server write a snapshot of its data, before an upgrade. */
+    record Snapshot(int member, HostPort server, String version) implements MemberStep {
+        @Override
+        public <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X {
+            return visitor.visit(this);
+        }
+
+        @Override
+        public StepKind kind() {
+            return StepKind.TakingSnapshot;
+        }
+
+        @Override
+        public EnsembleStatus recordIn(EnsembleStatus status, Observed observed) {
+            return status.withMemory(status.memory().snapshotTakenFor(version));
+        }
+
+        @Override
+        public String describe() {
+            return "take a snapshot of member " + member + " before the upgrade to " + version;
+        }
+    }
+
+    /** Evict a member that may be serving, through the Eviction API; it comes back at the wanted revision. */
+    record Restart(int member, Instance instance, boolean leader, List<RestartReason> reasons) implements MemberStep {
+        public Restart {
+            reasons = List.copyOf(reasons);
+        }
+
+        @Override
+        public <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X {
+            return visitor.visit(this);
+        }
+
+        @Override
+        public StepKind kind() {
+            return StepKind.RestartingMember;
+        }
+
+        @Override
+        public String describe() {
+            return "restart member " + member + (leader ? " (leader)" : "");
+        }
+    }
+
+    /**
+     * Do for one member what the StatefulSet controller would do: delete its pod if that has ended for good, and create its missing PVCs and
+     * its missing pod from the StatefulSet. Stops no server.
+     *
+     * @param instance the pod that has ended or lacks a PVC; empty if the pod is missing
+     */
+    record CreatePod(int member, Optional<Instance> instance) implements MemberStep {
+
+        @Override
+        public <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X {
+            return visitor.visit(this);
+        }
+
+        @Override
+        public StepKind kind() {
+            return StepKind.CreatingPod;
+        }
+
+        @Override
+        public String describe() {
+            return "create the pod and the PVCs of member " + member;
+        }
+
+        @Override
+        public boolean isRequired() {
+            return false;
+        }
+    }
+
+    /** Delete an instance in which no server serves, so that it comes back at the wanted revision. */
+    record Replace(int member, Instance instance, List<RestartReason> reasons) implements MemberStep {
+        public Replace {
+            reasons = List.copyOf(reasons);
+        }
+
+        @Override
+        public <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X {
+            return visitor.visit(this);
+        }
+
+        @Override
+        public StepKind kind() {
+            return StepKind.ReplacingMember;
+        }
+
+        @Override
+        public String describe() {
+            return "replace member " + member + ", which is not serving";
+        }
+    }
+
+    /**
+     * Evict a member and delete its claims, so that it comes back with other volumes and without data. Kubernetes keeps the claims
+     * until the pod is gone.
+     *
+     * @param due the claims of all members that are replaced by and by
+     * @param retained those of them whose volumes must outlive them, unless the deletion policy is Delete (rule 9)
+     */
+    record ReplaceVolumes(
+            int member,
+            Instance instance,
+            boolean leader,
+            List<String> due,
+            List<String> retained,
+            List<RestartReason> reasons)
+            implements MemberStep {
+        public ReplaceVolumes {
+            due = List.copyOf(due);
+            retained = List.copyOf(retained);
+            reasons = List.copyOf(reasons);
+        }
+
+        @Override
+        public <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X {
+            return visitor.visit(this);
+        }
+
+        @Override
+        public StepKind kind() {
+            return StepKind.ReplacingVolumes;
+        }
+
+        @Override
+        public String describe() {
+            return "replace the volumes of member " + member + (leader ? " (leader)" : "");
+        }
+    }
+
+    /**
+     * Delete the claims and the unscheduled pod of a member whose volumes were on a deleted node, so that it comes back on another node without
+     * data.
+     *
+     * @param lost the claims whose volumes were on that node
+     * @param intact its other claims: a snapshot is of no use without its transaction log, nor the log without the snapshot
+     */
+    record Rebuild(int member, Instance instance, String node, List<String> lost, List<String> intact)
+            implements MemberStep {
+        public Rebuild {
+            lost = List.copyOf(lost);
+            intact = List.copyOf(intact);
+        }
+
+        @Override
+        public <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X {
+            return visitor.visit(this);
+        }
+
+        @Override
+        public StepKind kind() {
+            return StepKind.ReplacingVolumes;
+        }
+
+        @Override
+        public String describe() {
+            return "replace the volumes of member " + member + ", whose node " + node + " is gone";
+        }
+    }
+}

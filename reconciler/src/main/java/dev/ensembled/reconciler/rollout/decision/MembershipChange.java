@@ -1,0 +1,38 @@
+package dev.ensembled.reconciler.rollout.decision;
+
+import dev.ensembled.reconciler.observed.Membership;
+
+/** How a reconfiguration changes the committed membership. */
+public enum MembershipChange {
+    JOIN,
+    REMOVE,
+    PROMOTE,
+    DEMOTE,
+    /** Changes groups or weights, and no member. */
+    CHANGE_WEIGHTS,
+    CLOSE_PLAIN_PORT,
+    OPEN_PLAIN_PORT;
+
+    /** Whether the change is about all members. */
+    boolean isOfAll() {
+        return this == CHANGE_WEIGHTS || this == CLOSE_PLAIN_PORT || this == OPEN_PLAIN_PORT;
+    }
+
+    /**
+     * Describes the change for people.
+     *
+     * @param member that is changed, unless the change is about all of them
+     * @param to the next membership
+     */
+    String describe(int member, Membership to) {
+        return switch (this) {
+            case JOIN -> "join member " + member + " as " + (to.voters().contains(member) ? "a voter" : "an observer");
+            case REMOVE -> "remove member " + member + " from the membership";
+            case PROMOTE -> "promote member " + member + " to voter";
+            case DEMOTE -> "demote member " + member + " to observer";
+            case CHANGE_WEIGHTS -> "change how votes are counted";
+            case CLOSE_PLAIN_PORT -> "close the client port without TLS";
+            case OPEN_PLAIN_PORT -> "open the client port without TLS";
+        };
+    }
+}

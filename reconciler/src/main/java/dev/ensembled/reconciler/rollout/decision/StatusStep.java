@@ -1,0 +1,186 @@
+package dev.ensembled.reconciler.rollout.decision;
+
+import dev.ensembled.reconciler.observed.Observed;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.Memory;
+import dev.ensembled.reconciler.spec.model.RestoreSource;
+import dev.ensembled.reconciler.spec.model.RollbackStatus;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** A step that changes only the status. Rules are those of docs/invariants.md. */
+public sealed interface StatusStep extends Step {
+    @Override
+    EnsembleStatus recordIn(EnsembleStatus status, Observed observed);
+
+    @Override
+    default <T> T accept(Visitor<T> visitor) {
+        return visitor.visit(this);
+    }
+
+    /**
+     * Record that the ensemble is about to be bootstrapped, before anything of it exists: only with this record may a
+     * server begin with an empty database (rule 10).
+     */
+    record Bootstrap(int voters, int observers) implements StatusStep {
+        @Override
+        public StepKind kind() {
+            return StepKind.Bootstrapping;
+        }
+
+        @Override
+        public EnsembleStatus recordIn(EnsembleStatus status, Observed observed) {
+            return status.withMemory(
+                    status.memory().restoring(null).withChroots(List.of()).bootstrapping(voters, observers));
+        }
+
+        @Override
+        public String describe() {
+            return "bootstrap the ensemble (voters: " + voters + ", observers: " + observers + ")";
+        }
+    }
+
+    /** Record that an ensemble without servers stays so, or that its servers may start again. */
+    record RecordStop(boolean stopped) implements StatusStep {
+        @Override
+        public StepKind kind() {
+            return stopped ? StepKind.KeepingStopped : StepKind.StartingServers;
+        }
+
+        @Override
+        public EnsembleStatus recordIn(EnsembleStatus status, Observed observed) {
+            return status.stopped(stopped);
+        }
+
+        @Override
+        public String describe() {
+            return stopped ? "start no server until spec.stopped is removed" : "start all servers";
+        }
+    }
+
+    /** Record that a request for a rollback is accepted, or why it is not. */
+    record AnswerRollback(RollbackStatus answer) implements StatusStep {
+        @Override
+        public StepKind kind() {
+            return answer.inProgress() ? StepKind.AcceptingRollback : StepKind.RejectingRollback;
+        }
+
+        @Override
+        public EnsembleStatus recordIn(EnsembleStatus status, Observed observed) {
+            return status.withMemory(status.memory().answered(answer));
+        }
+
+        @Override
+        public String describe() {
+            return answer.inProgress()
+                    ? "prepare the rollback to the backup " + answer.to().backup()
+                    : "reject the rollback: " + answer.failure();
+        }
+    }
+
+    /**
+     * Record that a restore or rollback ends before it has written a volume.
+     *
+     * @param request of a person to cancel it; empty if it ends for another reason
+     */
+    record CancelRestore(Optional<String> request, String why) implements StatusStep {
+        @Override
+        public StepKind kind() {
+            return StepKind.CancellingRestore;
+        }
+
+        @Override
+        public EnsembleStatus recordIn(EnsembleStatus status, Observed observed) {
+            Memory cancelled =
+                    status.memory().restoring(null).untouched(false).rollingBack(rollback -> rollback.failed(why));
+            return status.withMemory(request.map(cancelled::handledRestore).orElse(cancelled));
+        }
+
+        @Override
+        public String describe() {
+            return "cancel the restore: " + why;
+        }
+    }
+
+    /**
+     * Record that the restore can no longer be cancelled. The volumes are filled by a later cycle, which has read this record, so a daemon that
+     * is killed in between leaves no written volume behind a restore that seems untouched.
+     */
+    record CommitRestore() implements StatusStep {
+        @Override
+        public StepKind kind() {
+            return StepKind.CommittingRestore;
+        }
+
+        @Override
+        public EnsembleStatus recordIn(EnsembleStatus status, Observed observed) {
+            return status.withMemory(status.memory().untouched(false));
+        }
+
+        @Override
+        public String describe() {
+            return "record that the restore can no longer be cancelled";
+        }
+    }
+
+    /**
+     * Record that a backup is about to be restored: from then on no server runs until the volumes are filled.
+     *
+     * @param request of a person; empty if the spec asks for it
+     * @param undo the backup of the present data, in a rollback
+     */
+    record BeginRestore(RestoreSource from, Optional<String> request, Optional<String> undo) implements StatusStep {
+        public BeginRestore(RestoreSource from, Optional<String> request) {
+            this(from, request, Optional.empty());
+        }
+
+        @Override
+        public StepKind kind() {
+            return StepKind.BeginningRestore;
+        }
+
+        @Override
+        public EnsembleStatus recordIn(EnsembleStatus status, Observed observed) {
+            Memory before = status.memory();
+            // The choice of another backup does not bring back a volume that was written.
+            boolean untouched = before.restoreSource().isEmpty() ? request.isPresent() : before.canCancel();
+            Memory restoring = before.restoring(from)
+                    .untouched(untouched)
+                    .rollingBack(rollback -> undo.map(rollback::undoneBy).orElse(rollback));
+            return status.withMemory(request.map(restoring::handledRestore).orElse(restoring));
+        }
+
+        @Override
+        public String describe() {
+            return "restore " + from.describe();
+        }
+    }
+
+    /** Record that the volumes are filled, so that the servers may start with that data. */
+    record EndRestore() implements StatusStep {
+        @Override
+        public StepKind kind() {
+            return StepKind.EndingRestore;
+        }
+
+        /** The epoch on the volumes is recorded before any client can see it, so that the next restore goes above it. */
+        @Override
+        public EnsembleStatus recordIn(EnsembleStatus status, Observed observed) {
+            long epoch = observed.backups().filling().epoch();
+            if (epoch <= Epochs.known(status)) {
+                return status.restored();
+            }
+            return status.withMembership(
+                            Set.copyOf(status.voters()),
+                            Set.copyOf(status.observers()),
+                            Long.toHexString(epoch << Integer.SIZE))
+                    .restored();
+        }
+
+        @Override
+        public String describe() {
+            return "start the servers with the restored data";
+        }
+    }
+}

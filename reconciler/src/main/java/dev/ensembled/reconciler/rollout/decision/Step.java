@@ -1,0 +1,133 @@
+package dev.ensembled.reconciler.rollout.decision;
+
+import dev.ensembled.reconciler.observed.ObjectState;
+import dev.ensembled.reconciler.observed.Observed;
+import dev.ensembled.reconciler.plan.RestartReason;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import dev.ensembled.reconciler.spec.model.FailedSanityTest;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One action of the daemon, dispatched by a {@link Visitor}. The steps are declared by family, in {@link MemberStep}, {@link EnsembleStep},
+ * {@link StatusStep} and {@link DataStep}.
+ */
+public sealed interface Step permits Step.OfPlatform, StatusStep, DataStep {
+    /** The {@linkplain #key key} of a step that rebalances, whichever member it moves. */
+    String REBALANCE_KEY = "rebalance";
+
+    StepKind kind();
+
+    /** Describes for people what is done, and to what. */
+    String describe();
+
+    /** Tells this step from others, when it is decided again after a rejection. */
+    default String key() {
+        return rebalances() ? REBALANCE_KEY : describe();
+    }
+
+    /** Whether a rejection of the step blocks the spec. Other rejections are only mentioned in a reason. */
+    default boolean isRequired() {
+        return !rebalances();
+    }
+
+    /** Whether the step only moves a voter to a better node. */
+    default boolean rebalances() {
+        return reasons().contains(RestartReason.REBALANCE);
+    }
+
+    /** The id of the member that the step is about; empty if it is about several members or none. */
+    default Optional<Integer> affectedMember() {
+        return Optional.empty();
+    }
+
+    /** The objects that the step applies; empty if it applies none. */
+    default List<ObjectState> objects() {
+        return List.of();
+    }
+
+    /** Why the step restarts a member; empty if it restarts none. */
+    default List<RestartReason> reasons() {
+        return List.of();
+    }
+
+    /** The status after the step was taken, with what later decisions have to know of it. */
+    default EnsembleStatus recordIn(EnsembleStatus status, Observed observed) {
+        return status;
+    }
+
+    /** Whether the step only repeats, after an election, a test that the same servers have passed. */
+    default boolean repeatsTestIn(EnsembleStatus status) {
+        return false;
+    }
+
+    /** What to remember if a server failed the step; empty for a step that tests no server. */
+    default Optional<FailedSanityTest> failure(EnsembleStatus before, boolean ofWriter, boolean refused, Instant now) {
+        return Optional.empty();
+    }
+
+    /** Calls the method of the visitor for whoever takes this step. */
+    <T> T accept(Visitor<T> visitor);
+
+    /** Who takes a step. A new step does not compile until it is of one of these types, or every visitor handles it. */
+    interface Visitor<T> {
+        T visit(OfPlatform step);
+
+        T visit(StatusStep step);
+
+        T visit(DataStep.RunSanityTest step);
+
+        T visit(DataStep.BackUp step);
+
+        T visit(DataStep.CheckBackup step);
+
+        T visit(DataStep.FillVolumes step);
+    }
+
+    /** A step that a platform takes. */
+    sealed interface OfPlatform extends Step permits MemberStep, EnsembleStep {
+        /** Calls the method of the visitor for this kind of step. */
+        <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X;
+
+        @Override
+        default <T> T accept(Visitor<T> visitor) {
+            return visitor.visit(this);
+        }
+    }
+
+    /**
+     * What a platform does for each of its steps. A new one does not compile until every platform handles it.
+     *
+     * @param <X> what the methods may throw; {@link RuntimeException} if they throw nothing else
+     */
+    interface PlatformVisitor<T, X extends Exception> {
+        T visit(EnsembleStep.Apply step) throws X;
+
+        T visit(EnsembleStep.Withdraw step) throws X;
+
+        T visit(MemberStep.PermitStart step) throws X;
+
+        T visit(EnsembleStep.Reconfigure step) throws X;
+
+        T visit(EnsembleStep.ScaleDown step) throws X;
+
+        T visit(EnsembleStep.Expand step) throws X;
+
+        T visit(EnsembleStep.RecreateStatefulSet step) throws X;
+
+        T visit(MemberStep.Snapshot step) throws X;
+
+        T visit(EnsembleStep.CreateChroot step) throws X;
+
+        T visit(MemberStep.Restart step) throws X;
+
+        T visit(MemberStep.Replace step) throws X;
+
+        T visit(MemberStep.ReplaceVolumes step) throws X;
+
+        T visit(MemberStep.Rebuild step) throws X;
+
+        T visit(MemberStep.CreatePod step) throws X;
+    }
+}

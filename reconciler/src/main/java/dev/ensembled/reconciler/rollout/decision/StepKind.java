@@ -1,0 +1,72 @@
+package dev.ensembled.reconciler.rollout.decision;
+
+import java.util.Optional;
+
+/**
+ * The kinds of steps, by the names that machines read: the reason of the conditions Ready and Reconciling while a step is
+ * taken, and the kind of a step in the rollout history, in plans, metrics and traces.
+ */
+public enum StepKind {
+    /** Each applied object has an event of its own. */
+    ApplyingObjects("", Disruption.NONE),
+    WithdrawingRevision("WithdrewRevision", Disruption.NONE),
+    Bootstrapping("Bootstrapping", Disruption.POSSIBLE),
+    PermittingStart("PermittedStart", Disruption.POSSIBLE),
+    ReconfiguringMembership("Reconfigured", Disruption.POSSIBLE),
+    ScalingDown("ScaledDown", Disruption.POSSIBLE),
+    ExpandingVolume("ExpandingVolume", Disruption.NONE),
+    CreatingPod("CreatedPod", Disruption.NONE),
+    RecreatingStatefulSet("RecreatedStatefulSet", Disruption.POSSIBLE),
+    TakingSnapshot("SnapshotTaken", Disruption.POSSIBLE),
+    CreatingChroot("CreatedChroot", Disruption.NONE),
+    RestartingMember("RestartingMember", Disruption.RESTART),
+    ReplacingMember("ReplacingMember", Disruption.RESTART),
+    ReplacingVolumes("ReplacingVolumes", Disruption.RESTART),
+    /** The end of a backup has its own event. */
+    BackingUp("", Disruption.NONE),
+    AcceptingRollback("RollbackAccepted", Disruption.POSSIBLE),
+    RejectingRollback("RollbackRejected", Disruption.POSSIBLE),
+    CheckingBackup("", Disruption.NONE),
+    CancellingRestore("RestoreCancelled", Disruption.POSSIBLE),
+    CommittingRestore("", Disruption.POSSIBLE),
+    BeginningRestore("Restoring", Disruption.POSSIBLE),
+    FillingVolumes("FillingVolumes", Disruption.POSSIBLE),
+    EndingRestore("Restored", Disruption.POSSIBLE),
+    StoppingServers("Stopping", Disruption.POSSIBLE),
+    KeepingStopped("", Disruption.POSSIBLE),
+    StartingServers("Starting", Disruption.POSSIBLE),
+    /** An event would be repeated for each restart, and the end of the roll has its own. */
+    RunningSanityTest("", Disruption.NONE);
+
+    private enum Disruption {
+        NONE,
+        POSSIBLE,
+        RESTART
+    }
+
+    private final String event;
+    private final Disruption disruption;
+
+    StepKind(String event, Disruption disruption) {
+        this.event = event;
+        this.disruption = disruption;
+    }
+
+    /** The reason of the event that is published when a step was taken; empty if none is. */
+    public Optional<String> event() {
+        return Optional.of(event).filter(reason -> !reason.isEmpty());
+    }
+
+    /**
+     * Whether a running server may stop because of the step. A disruptive step is decided again on a fresh observation before
+     * it is taken.
+     */
+    public boolean isDisruptive() {
+        return disruption != Disruption.NONE;
+    }
+
+    /** Whether the step ends the instance of a member, which comes back afterwards. */
+    public boolean restartsMember() {
+        return disruption == Disruption.RESTART;
+    }
+}

@@ -1,0 +1,260 @@
+package dev.ensembled.reconciler.rollout.gate;
+
+import static java.util.stream.Collectors.joining;
+
+import dev.ensembled.reconciler.desired.CertificateUse;
+import dev.ensembled.reconciler.desired.Desired;
+import dev.ensembled.reconciler.observed.Budget;
+import dev.ensembled.reconciler.observed.Instance;
+import dev.ensembled.reconciler.observed.Member;
+import dev.ensembled.reconciler.observed.Server;
+import dev.ensembled.reconciler.observed.Volume.Origin;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.gate.GateCheck.Closed;
+import dev.ensembled.reconciler.rollout.situation.Quorum;
+import dev.ensembled.reconciler.rollout.situation.Situation;
+import dev.ensembled.reconciler.rollout.situation.Versions;
+import dev.ensembled.reconciler.spec.model.MaintenanceWindows;
+import dev.ensembled.reconciler.spec.model.Requests;
+import dev.ensembled.reconciler.spec.model.RolloutSpec.Approval;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * The gates that decide whether one healthy member may be restarted now, while all members are healthy. Rules are those
+ * of docs/invariants.md.
+ */
+public final class DisruptionGates {
+    /** While one voter is without data, the two others have all of it twice. With fewer voters, one copy would be left. */
+    private static final int FEWEST_VOTERS = 3;
+
+    private final Member candidate;
+
+    private DisruptionGates(Member candidate) {
+        this.candidate = candidate;
+    }
+
+    public static List<GateCheck> of(Member candidate) {
+        DisruptionGates gates = new DisruptionGates(candidate);
+        return Stream.concat(
+                        ofPeople(candidate).stream(),
+                        Stream.of(
+                                new GateCheck(Gate.SOAK, situation -> soaked(situation, candidate)),
+                                new GateCheck(Gate.USERS, DisruptionGates::usersAreAccepted),
+                                new GateCheck(Gate.CERTIFICATE, DisruptionGates::othersAcceptConnections),
+                                new GateCheck(Gate.DNS, PeerNames::resolve),
+                                new GateCheck(Gate.QUORUM, gates::othersAreQuorum),
+                                new GateCheck(Gate.VOLUME_REPLACEMENT, situation -> losesItsData(situation, candidate)),
+                                new GateCheck(Gate.BUDGET, gates::budgetsAllow)))
+                .toList();
+    }
+
+    /** The gates by which people decide when a member is restarted. */
+    public static List<GateCheck> ofPeople(Member candidate) {
+        return List.of(
+                new GateCheck(Gate.PAUSED, DisruptionGates::notPaused),
+                new GateCheck(Gate.WINDOW, DisruptionGates::windowIsOpen),
+                new GateCheck(Gate.APPROVAL, new DisruptionGates(candidate)::approved));
+    }
+
+    /** A server that restarts while the Secret with the users of clients is missing has none of them. */
+    public static Optional<Closed> usersAreAccepted(Situation situation) {
+        return Optional.of(situation.observed().refusedUsers())
+                .filter(refusal -> !refusal.isEmpty())
+                .flatMap(Closed::stalled);
+    }
+
+    public static Optional<Closed> notPaused(Situation situation) {
+        return situation
+                .pause()
+                .flatMap(pause -> Closed.because(
+                        pause + waiting(situation.plan().restarts().size()) + resume(situation.desired())));
+    }
+
+    /** A pause by the spec ends with a push, a pause by a request with a command. */
+    private static String resume(Desired desired) {
+        return desired.spec().rollout().paused()
+                ? ""
+                : ". To resume: " + Requests.withdrawal(desired.id(), Requests.PAUSED);
+    }
+
+    private static String waiting(int members) {
+        return switch (members) {
+            case 0 -> "";
+            case 1 -> "; 1 member waits for the desired revision";
+            default -> "; " + members + " members wait for the desired revision";
+        };
+    }
+
+    /** A request to reconcile now ignores the windows until all that was wanted at that time is done. */
+    public static Optional<Closed> windowIsOpen(Situation situation) {
+        Desired desired = situation.desired();
+        boolean asked = desired.requests()
+                .goesAheadNow(
+                        desired.generation(),
+                        situation.observed().status().memory().handledRequest());
+        return asked
+                ? Optional.empty()
+                : MaintenanceWindows.closedUntil(desired.spec().rollout().windows(), situation.now())
+                        .flatMap(opens -> Closed.until(
+                                opens,
+                                "no maintenance window is open; the next window opens at " + opens
+                                        + ". To go ahead now: "
+                                        + Requests.command(
+                                                desired.id(),
+                                                Requests.RECONCILE_NOW,
+                                                desired.generation() + ":$(date +%s)")));
+    }
+
+    private Optional<Closed> approved(Situation situation) {
+        Desired desired = situation.desired();
+        Approval approval = desired.spec().rollout().approval();
+        boolean needed = approval == Approval.Always || (approval == Approval.Leader && candidate.leads());
+        // A leader that hands off no longer leads when it is restarted, and needs an approval then, too.
+        boolean asLeader = candidate.leads()
+                && !(approval == Approval.Always && desired.spec().rollout().handOffLeader());
+        if (!needed || desired.requests().approves(desired.generation(), candidate.id(), asLeader)) {
+            return Optional.empty();
+        }
+        String approvedMember = asLeader ? "leader" : Integer.toString(candidate.id());
+        return Closed.because("the restart of member " + candidate.id() + (candidate.leads() ? " (leader)" : "")
+                + " waits for approval: "
+                + Requests.command(desired.id(), Requests.APPROVE, desired.generation() + ":" + approvedMember));
+    }
+
+    /** Servers stay connected when their certificate expires, but a server that restarts has to connect again. */
+    private static Optional<Closed> othersAcceptConnections(Situation situation) {
+        return situation.observed().certificates().stream()
+                .filter(certificate -> certificate.use().equals(CertificateUse.QUORUM.toString()))
+                .filter(certificate -> certificate.hasExpired(situation.now()))
+                .findFirst()
+                .flatMap(expired -> Closed.stalled(
+                        "a restarted server could not join the others: " + expired.problem(situation.now())));
+    }
+
+    /** Rule 2: an ensemble with one voter has no other quorum, and its spec accepts the interruption. */
+    private Optional<Closed> othersAreQuorum(Situation situation) {
+        Quorum quorum = situation.quorum().orElse(Quorum.ofMajority(Set.of()));
+        boolean votes = quorum.voters().contains(candidate.id());
+        if (!votes || quorum.voters().size() == 1) {
+            return Optional.empty();
+        }
+        Set<Integer> all = new TreeSet<>(quorum.voters());
+        all.remove(candidate.id());
+        if (situation.plan().hasServersOfFormerOwner() && !quorum.isFormedBy(all)) {
+            return interruptionIsApproved(situation);
+        }
+        if (quorum.voters().size() > 2 && !quorum.isFormedBy(all)) {
+            return Closed.stalled("no quorum is possible without member " + candidate.id()
+                    + ", so that it can never be restarted: change the groups or weights in spec.config");
+        }
+        Set<Integer> others = new TreeSet<>(situation.servingVoters());
+        others.remove(candidate.id());
+        return quorum.isFormedBy(others)
+                ? Optional.empty()
+                : Closed.because("without member " + candidate.id() + " only " + others.size() + " of "
+                        + quorum.voters().size() + " voters would serve, which is not a quorum"
+                        + (quorum.voters().size() == 2 ? ". Change spec.voters: with two, none can be restarted" : ""));
+    }
+
+    /**
+     * The membership cannot change before all servers of a former owner are restarted, so nothing can make the others a quorum before. A
+     * person decides when the interruption comes.
+     */
+    private Optional<Closed> interruptionIsApproved(Situation situation) {
+        Desired desired = situation.desired();
+        return desired.requests().approves(desired.generation(), candidate.id(), candidate.leads())
+                ? Optional.empty()
+                : Closed.stalled("no quorum is possible without member " + candidate.id()
+                        + ", so the restart that adopts it interrupts the ensemble for some seconds, and waits for approval: "
+                        + Requests.command(
+                                desired.id(), Requests.APPROVE, desired.generation() + ":" + candidate.id()));
+    }
+
+    public static boolean hasQuorumWithout(Situation situation, Member member) {
+        return new DisruptionGates(member).othersAreQuorum(situation).isEmpty();
+    }
+
+    private boolean ready() {
+        return candidate.instance().filter(Instance::ready).isPresent();
+    }
+
+    /** Rule 3: every budget that covers the member counts; the Eviction API decides in the end. */
+    private Optional<Closed> budgetsAllow(Situation situation) {
+        List<Budget> covering = situation.observed().budgets().stream()
+                .filter(budget -> budget.members().contains(candidate.id()))
+                .toList();
+        if (covering.size() > 1) {
+            return Closed.stalled("member " + candidate.id() + " is covered by the budgets "
+                    + covering.stream().map(Budget::name).collect(joining(" and "))
+                    + "; the Eviction API evicts no pod that has more than one. Delete all but one");
+        }
+        return covering.stream().findFirst().flatMap(budget -> {
+            if (!budget.current()) {
+                return Closed.because("the status of budget " + budget.name() + " is behind its spec");
+            }
+            // A budget that allows no disruption may permit the eviction of an unready pod, which it counts as
+            // disrupted already.
+            return budget.disruptionsAllowed() < 1 && ready()
+                    ? Closed.because("blocked by budget " + budget.name() + ", which allows no disruption now")
+                    : Optional.empty();
+        });
+    }
+
+    /** The first member of another version has to serve for the soak period before the second one follows. */
+    public static Optional<Closed> soaked(Situation situation, Member candidate) {
+        String wanted = situation.desired().spec().version();
+        return candidate
+                .server()
+                .serving()
+                .filter(serving -> !Versions.runs(serving, wanted))
+                .flatMap(changing -> Versions.upgraded(situation, wanted)
+                        .min(Comparator.comparing(member -> readySince(situation, member))))
+                .flatMap(longest -> soaking(situation, longest));
+    }
+
+    private static Optional<Closed> soaking(Situation situation, Member upgraded) {
+        Instant soaked = readySince(situation, upgraded)
+                .plus(situation.desired().spec().rollout().soak());
+        return situation.now().isBefore(soaked)
+                ? Closed.until(
+                        soaked,
+                        "member " + upgraded.id() + " is the first to run "
+                                + situation.desired().spec().version() + "; its soak period ends at "
+                                + soaked)
+                : Optional.empty();
+    }
+
+    /** The node's clock dates the readiness. If that is in the future, the time for which the server has served counts. */
+    private static Instant readySince(Situation situation, Member member) {
+        return member.instance()
+                .map(Instance::since)
+                .filter(since -> !since.isAfter(situation.now()))
+                .or(() -> member.server().serving().map(Server.Serving::since))
+                .orElse(situation.now());
+    }
+
+    /** A claim that a person has deleted exists only until its server is restarted, whatever the restart is for. */
+    private static Optional<Closed> losesItsData(Situation situation, Member member) {
+        boolean deleted = situation.observed().volumes().stream()
+                .anyMatch(volume -> volume.member() == member.id() && volume.origin() == Origin.DELETED);
+        return deleted ? othersHaveTheData(situation, member) : Optional.empty();
+    }
+
+    public static Optional<Closed> othersHaveTheData(Situation situation, Member member) {
+        int voters = situation.servingVoters().size();
+        boolean votes = situation.servingVoters().contains(member.id());
+        return !votes || voters >= FEWEST_VOTERS
+                ? Optional.empty()
+                : Closed.stalled("member " + member.id() + " would begin with a blank disk, for which at least "
+                        + FEWEST_VOTERS + " voters have to serve (now: " + voters + "). Raise spec.voters to "
+                        + FEWEST_VOTERS
+                        + " first, or restore the previous storage in the spec. If a PVC was deleted, its data exists"
+                        + " only until the server ends");
+    }
+}

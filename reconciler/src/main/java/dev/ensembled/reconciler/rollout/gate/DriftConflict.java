@@ -1,0 +1,29 @@
+package dev.ensembled.reconciler.rollout.gate;
+
+import dev.ensembled.reconciler.observed.ObjectState;
+import dev.ensembled.reconciler.observed.ObjectState.State;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.gate.GateCheck.Closed;
+import dev.ensembled.reconciler.rollout.situation.Situation;
+import java.util.Optional;
+
+/** Stalls an ensemble while a different field manager keeps overwriting one of its objects. */
+public final class DriftConflict {
+    public static final GateCheck GATE = new GateCheck(Gate.DRIFT_CONFLICT, DriftConflict::noDriftConflict);
+
+    private DriftConflict() {}
+
+    /** In a drift conflict, another manager determines the wanted revision, so the rollout must not continue to it. */
+    private static Optional<Closed> noDriftConflict(Situation situation) {
+        return situation.observed().objects().stream()
+                .filter(object -> object.state() == State.DRIFT_CONFLICT)
+                .findFirst()
+                .flatMap(object -> Closed.stalled(describeConflict(object)));
+    }
+
+    private static String describeConflict(ObjectState object) {
+        return (object.changedBy().isEmpty() ? "another manager" : object.changedBy())
+                + " keeps overwriting " + String.join(", ", object.fields()) + " of " + object.label()
+                + "; let one manager own these fields";
+    }
+}

@@ -1,0 +1,58 @@
+package dev.ensembled.reconciler.rollout.gate;
+
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.situation.Situation;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** A gate with the condition that has to hold for it to be open. */
+public record GateCheck(Gate gate, Check check) {
+
+    /** Checks the situation. Pure. */
+    @FunctionalInterface
+    public interface Check {
+        /** Empty if the gate is open. */
+        Optional<Closed> apply(Situation situation);
+    }
+
+    /**
+     * Why a gate is closed.
+     *
+     * @param until when the gate may open by the passing of time alone
+     * @param stalled whether a person has to open it
+     * @param as a more specific gate to report instead; empty if there is none
+     */
+    public record Closed(String reason, Optional<Instant> until, boolean stalled, Optional<Gate> as) {
+        public static Optional<Closed> because(String reason) {
+            return Optional.of(new Closed(reason, Optional.empty(), false, Optional.empty()));
+        }
+
+        public static Optional<Closed> until(Instant until, String reason) {
+            return Optional.of(new Closed(reason, Optional.of(until), false, Optional.empty()));
+        }
+
+        public static Optional<Closed> stalled(String reason) {
+            return Optional.of(new Closed(reason, Optional.empty(), true, Optional.empty()));
+        }
+
+        public static Optional<Closed> stalledAs(Gate name, String reason) {
+            return Optional.of(new Closed(reason, Optional.empty(), true, Optional.of(name)));
+        }
+    }
+
+    /** Returns the decision by the first closed gate of a list; empty if all are open. */
+    public static Optional<Decision> firstClosed(List<GateCheck> checks, Situation situation) {
+        return checks.stream()
+                .filter(check -> !situation.ignoredGates().contains(check.gate()))
+                .flatMap(check -> check.check().apply(situation).map(check::decide).stream())
+                .findFirst();
+    }
+
+    private Decision decide(Closed closed) {
+        return closed.stalled()
+                ? new Decision.Stalled(closed.as().orElse(gate), closed.reason())
+                : new Decision.Wait(closed.as().orElse(gate), closed.reason(), closed.until());
+    }
+}

@@ -1,0 +1,199 @@
+package dev.ensembled.reconciler.rollout.lifecycle;
+
+import dev.ensembled.reconciler.desired.Desired;
+import dev.ensembled.reconciler.observed.Instance.Problem;
+import dev.ensembled.reconciler.observed.Observed;
+import dev.ensembled.reconciler.rollout.decision.DataStep;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.decision.WaitsFor;
+import dev.ensembled.reconciler.rollout.situation.Situation;
+import dev.ensembled.reconciler.spec.model.Backup;
+import dev.ensembled.reconciler.spec.model.BackupSpec;
+import dev.ensembled.reconciler.spec.model.BackupStatus;
+import dev.ensembled.reconciler.spec.model.BackupStatus.Failed;
+import dev.ensembled.reconciler.spec.model.RollbackStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * When a backup is due. It is made only while no step is, and no member is about to return, with which it would share the leader; one
+ * that was missed is made later.
+ */
+public final class DueBackup {
+    private static final Duration FIRST_RETRY = Duration.ofMinutes(1);
+    private static final Duration LAST_RETRY = Duration.ofHours(1);
+    /** An upgrade may wait for its maintenance window for longer than what a backup is worth. */
+    private static final Duration RECENT = Duration.ofDays(1);
+    /** A stop follows its backup at once, unless a gate closes meanwhile. */
+    private static final Duration RECENT_FOR_A_STOP = Duration.ofHours(1);
+    /** A failure within this time counts as the attempt before a stop. */
+    private static final Duration JUST_FAILED = Duration.ofMinutes(2);
+    /** After this time, a closed gate is no pause between two steps. */
+    private static final Duration LONG_HELD = Duration.ofMinutes(10);
+
+    private DueBackup() {}
+
+    /** Returns the backup that is due by the schedule, or because a person asks for it, or because the last one failed. */
+    public static Optional<DataStep.BackUp> of(Desired desired, Observed observed, Decision decision, Instant now) {
+        BackupSpec spec = desired.spec().backup();
+        Optional<BackupStatus> known = observed.backups().status();
+        if (spec == null
+                || observed.status().memory().keepsStopped()
+                || !isQuiet(Situation.of(desired, observed, now), decision)
+                || known.filter(status -> status.running() == null).isEmpty()) {
+            return Optional.empty();
+        }
+        BackupStatus status = known.get();
+        Optional<String> request = desired.requests().backUp().filter(token -> !token.equals(status.handledRequest()));
+        // A clock that was wrong once must not end the schedule
+        boolean scheduled = status.backups().stream()
+                .map(Backup::instant)
+                .filter(made -> !made.isAfter(now))
+                .reduce((older, newer) -> newer)
+                .map(newest -> !spec.next(newest).isAfter(now))
+                .orElse(true);
+        boolean retried = !retryAt(status).orElse(Instant.MIN).isAfter(now);
+        return request.isPresent()
+                        || ((scheduled || isNewestUndone(status, observed) || status.failed() != null) && retried)
+                ? Optional.of(new DataStep.BackUp(Optional.empty(), request))
+                : Optional.empty();
+    }
+
+    /** After a rollback, the newest backup has the data that a person wanted to be rid of, and must not stay the latest one. */
+    private static boolean isNewestUndone(BackupStatus status, Observed observed) {
+        RollbackStatus rollback = observed.status().memory().rollback();
+        return rollback != null
+                && rollback.done() != null
+                && status.newest()
+                        .filter(newest -> newest.time().equals(rollback.undo()))
+                        .isPresent();
+    }
+
+    /**
+     * A change may be blocked for weeks, and a backup is wanted most before it, or while a member is down: the ensemble is then one failure from an
+     * outage (docs/invariants.md, rule 13).
+     */
+    private static boolean isQuiet(Situation situation, Decision decision) {
+        boolean isHeld = decision.isStalled()
+                || waitsForMembersThatCannotStart(situation, decision)
+                || decision.closedGate()
+                        .filter(gate -> gate.waitsFor() == WaitsFor.PEOPLE
+                                || isLongHeld(gate, situation.observed(), situation.now()))
+                        .isPresent();
+        return decision.isDone()
+                || (isHeld
+                        && situation.observed().leader().isPresent()
+                        && !Restoration.isBegun(situation)
+                        && !Rollback.isInProgress(situation));
+    }
+
+    /** Such a member, as one for which there is no node, will not sync with the leader soon. */
+    private static boolean waitsForMembersThatCannotStart(Situation situation, Decision decision) {
+        return decision.closedGate().filter(Gate.MEMBER_DOWN::equals).isPresent()
+                && situation.counted().stream()
+                        .filter(member -> !member.isHealthy())
+                        .allMatch(member -> !member.lostItsData()
+                                && member.instance()
+                                        .filter(instance ->
+                                                instance.knownNotRunning() && instance.problem() != Problem.NONE)
+                                        .isPresent());
+    }
+
+    private static boolean isLongHeld(Gate gate, Observed observed, Instant now) {
+        return Optional.ofNullable(observed.status().rollout())
+                .filter(reported -> gate.toString().equals(reported.gate()))
+                .map(reported -> Instant.parse(reported.since()).plus(LONG_HELD))
+                .filter(since -> !since.isAfter(now))
+                .isPresent();
+    }
+
+    /** Makes a backup before an upgrade, and waits for it. */
+    public static Optional<Decision> beforeUpgrade(Situation situation, String version) {
+        return before(
+                situation,
+                "the upgrade to " + version,
+                backup -> version.equals(backup.upgrade()) && isYoungerThan(RECENT, backup, situation),
+                new Decision.Act(
+                        new DataStep.BackUp(Optional.of(version), Optional.empty()),
+                        "the ensemble is about to be upgraded to " + version));
+    }
+
+    /**
+     * Makes a backup before a stop, and waits for it. No backup is possible without a leader. A backup that fails holds the stop only if the
+     * volumes are tied to nodes, since those may be deleted once they are empty.
+     */
+    static Optional<Decision> beforeStop(Situation situation) {
+        Observed observed = situation.observed();
+        boolean mayFail = observed.topology().local().isEmpty();
+        Optional<Failed> failed = observed.backups().status().map(BackupStatus::failed);
+        boolean hasJustFailed = failed.filter(last ->
+                        situation.now().isBefore(Instant.parse(last.time()).plus(JUST_FAILED)))
+                .isPresent();
+        if (situation.desired().spec().backup() == null || observed.leader().isEmpty() || (mayFail && hasJustFailed)) {
+            return Optional.empty();
+        }
+        Long generation = situation.desired().generation();
+        Decision backUp = new Decision.Act(
+                new DataStep.BackUp(Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(generation)),
+                "all servers are about to stop");
+        if (mayFail
+                && failed.isPresent()
+                && observed.backups().status().map(BackupStatus::running).isEmpty()) {
+            // The only attempt does not wait for the backoff of an earlier failure.
+            return Optional.of(backUp);
+        }
+        return before(
+                situation,
+                "the stop",
+                backup -> generation.equals(backup.stop()) && isYoungerThan(RECENT_FOR_A_STOP, backup, situation),
+                backUp);
+    }
+
+    private static Optional<Decision> before(
+            Situation situation, String change, Predicate<Backup> suffices, Decision backUp) {
+        Optional<BackupStatus> known = situation.observed().backups().status();
+        if (known.isEmpty()) {
+            return held("the destination of the backups has not been read yet", Optional.empty());
+        }
+        BackupStatus status = known.get();
+        if (status.backups().stream().anyMatch(suffices)) {
+            return Optional.empty();
+        }
+        if (status.running() != null) {
+            return held("the data is being backed up before " + change, Optional.empty());
+        }
+        Optional<Instant> retry = retryAt(status).filter(at -> at.isAfter(situation.now()));
+        return retry.isPresent()
+                ? held(
+                        "the backup before " + change + " failed, and is tried again at " + retry.get() + ": "
+                                + status.failed().message(),
+                        retry)
+                : Optional.of(backUp);
+    }
+
+    /** Counts from the end of the backup, so that one that takes long is not repeated for ever. */
+    private static boolean isYoungerThan(Duration age, Backup backup, Situation situation) {
+        long seconds = Objects.requireNonNullElse(backup.seconds(), 0L);
+        return backup.instant().plusSeconds(seconds).plus(age).isAfter(situation.now());
+    }
+
+    private static Optional<Decision> held(String reason, Optional<Instant> until) {
+        return Optional.of(new Decision.Wait(Gate.BACKUP, reason, until));
+    }
+
+    /** When a failed backup is tried again: later and later. */
+    private static Optional<Instant> retryAt(BackupStatus status) {
+        return Optional.ofNullable(status.failed())
+                .map(failed -> Instant.parse(failed.time()).plus(pause(failed)));
+    }
+
+    private static Duration pause(Failed failed) {
+        int doublings = Math.min(10, Math.max(1, failed.attempts()) - 1);
+        Duration pause = FIRST_RETRY.multipliedBy(1L << doublings);
+        return pause.compareTo(LAST_RETRY) < 0 ? pause : LAST_RETRY;
+    }
+}

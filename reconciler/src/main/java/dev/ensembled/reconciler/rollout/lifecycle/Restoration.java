@@ -1,0 +1,284 @@
+package dev.ensembled.reconciler.rollout.lifecycle;
+
+import static java.util.stream.Collectors.joining;
+
+import dev.ensembled.reconciler.desired.ObjectNames;
+import dev.ensembled.reconciler.observed.Backups.Filling;
+import dev.ensembled.reconciler.observed.Membership;
+import dev.ensembled.reconciler.observed.Observed.Replicas;
+import dev.ensembled.reconciler.observed.Topology.LostNode;
+import dev.ensembled.reconciler.observed.Volume;
+import dev.ensembled.reconciler.observed.Volume.Origin;
+import dev.ensembled.reconciler.rollout.decision.DataStep;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.decision.Epochs;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.decision.StatusStep;
+import dev.ensembled.reconciler.rollout.situation.Bootstrap;
+import dev.ensembled.reconciler.rollout.situation.Situation;
+import dev.ensembled.reconciler.rollout.situation.VolumeCommands;
+import dev.ensembled.reconciler.spec.model.BackupSpec;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.Memory;
+import dev.ensembled.reconciler.spec.model.Recovery;
+import dev.ensembled.reconciler.spec.model.Requests;
+import dev.ensembled.reconciler.spec.model.RestoreSource;
+import dev.ensembled.reconciler.spec.model.RestoreSpec;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * How an ensemble begins with a backup: a new one whose spec says so, or one that lost a majority of its disks and that a
+ * person wants to have back. A {@link Rollback} ends with the same steps, and a {@link Recovery} takes them with the data of a surviving member in
+ * place of a backup.
+ *
+ * <ol>
+ *   <li>Record it, so that a daemon that is started meanwhile goes on with it.
+ *   <li>End all servers: one that still has data would vote with it.
+ *   <li>If a person asked: check the backup and that the volumes can be mounted, and record that the restore can no longer be cancelled.
+ *   <li>Put the backup on all volumes.
+ *   <li>Record that they are filled, and let the servers start: each has the same data, and the membership that lists it.
+ * </ol>
+ */
+public final class Restoration {
+    static final String CANCELLED = "a user cancelled it";
+
+    private Restoration() {}
+
+    public static boolean isBegun(Situation situation) {
+        return situation.observed().status().memory().restoreSource().isPresent();
+    }
+
+    /** Begins with the backup that the spec of a new ensemble names. Until it is restored, another one may be named. */
+    public static Optional<Decision> begin(Situation situation) {
+        RestoreSpec wanted = situation.desired().spec().restore();
+        EnsembleStatus status = situation.observed().status();
+        if (isBegun(situation)) {
+            // Volumes are made when the backup was found, and from then on they may have its data
+            if (!status.wasBootstrapped()
+                    && wanted == null
+                    && situation.observed().volumes().isEmpty()) {
+                return Optional.of(Bootstrap.begin(situation, "the spec names no backup any more"));
+            }
+            boolean changed = !status.wasBootstrapped()
+                    && wanted != null
+                    && !wanted.equals(status.memory().restoring());
+            return changed && !wasChosen(situation)
+                    ? Optional.of(begin(wanted, Optional.empty(), "the spec names another backup"))
+                    : asked(situation);
+        }
+        boolean exists = status.wasBootstrapped()
+                || Bootstrap.isRecorded(status)
+                || !situation.observed().instances().isEmpty();
+        if (wanted == null || exists) {
+            return Optional.empty();
+        }
+        return situation.observed().remains()
+                ? Optional.of(new Decision.Refused(
+                        "spec.restore would replace the data on volumes that exist already: remove spec.restore to start"
+                                + " with the data that they have. To restore the backup instead, and lose all that was written"
+                                + " since it was made, delete the StatefulSet and the PVCs of "
+                                + situation.desired().id()))
+                : Optional.of(begin(wanted, Optional.empty(), "the ensemble begins with a backup"));
+    }
+
+    /** Whether a person has asked for the backup that is being restored; that counts until the request is withdrawn. */
+    private static boolean wasChosen(Situation situation) {
+        String handled = situation.observed().status().memory().handledRestore();
+        return situation
+                .desired()
+                .requests()
+                .restore()
+                .filter(request -> request.equals(handled))
+                .isPresent();
+    }
+
+    /**
+     * Begins with the backup or the member that a person has chosen, if there is such a one, and that request was not handled before. Only for an
+     * ensemble without a quorum of data.
+     */
+    public static Optional<Decision> asked(Situation situation) {
+        return situation
+                .desired()
+                .requests()
+                .restore()
+                .filter(request ->
+                        !request.equals(situation.observed().status().memory().handledRestore()))
+                .flatMap(request -> Recovery.requested(request)
+                        .map(recovery -> askedForMember(situation, recovery, request))
+                        .orElseGet(() -> askedForBackup(situation, request)));
+    }
+
+    private static Optional<Decision> askedForBackup(Situation situation, String request) {
+        return situation
+                .observed()
+                .backups()
+                .status()
+                .flatMap(status -> status.named(request.split(",", 2)[0].strip()))
+                .map(backup -> begin(
+                        new RestoreSpec(null, backup.time(), destination(situation)),
+                        Optional.of(request),
+                        "the data is lost, and this backup was requested"));
+    }
+
+    private static Optional<Decision> askedForMember(Situation situation, Recovery asked, String request) {
+        Memory memory = situation.observed().status().memory();
+        boolean mayHaveABackup = memory.restoring() != null && !memory.canCancel();
+        if (mayHaveABackup
+                || !situation.members().has(asked.survivor())
+                || situation.members().ids().size() < 2) {
+            return Optional.empty();
+        }
+        // A repeated command must not read the survivor's volumes again: their fill may have begun.
+        Recovery recovery = Optional.ofNullable(memory.recovering())
+                .filter(begun -> begun.survivor().equals(asked.survivor()))
+                .orElse(asked);
+        return Optional.of(begin(recovery, Optional.of(request), "this survivor was chosen"));
+    }
+
+    static String destination(Situation situation) {
+        return Optional.ofNullable(situation.desired().spec().backup())
+                .map(BackupSpec::destination)
+                .orElse(BackupSpec.DEFAULT_DESTINATION);
+    }
+
+    private static Decision begin(RestoreSource from, Optional<String> request, String reason) {
+        return new Decision.Act(new StatusStep.BeginRestore(from, request), reason);
+    }
+
+    /** Ends a restore that has written no volume, if a person asks for that. */
+    public static Optional<Decision> cancelled(Situation situation) {
+        return cancellation(situation)
+                .filter(request -> situation.observed().status().memory().canCancel())
+                .map(request -> cancel(situation, CANCELLED));
+    }
+
+    static Decision cancel(Situation situation, String why) {
+        return new Decision.Act(new StatusStep.CancelRestore(cancellation(situation), why), "no volume was written");
+    }
+
+    private static Optional<String> cancellation(Situation situation) {
+        return situation.desired().requests().restore().filter(Requests::cancelsRestore);
+    }
+
+    /** While a backup is being restored, nothing else is done. */
+    public static Optional<Decision> next(Situation situation) {
+        return situation.observed().status().memory().restoreSource().map(from -> next(situation, from));
+    }
+
+    private static Decision next(Situation situation, RestoreSource from) {
+        Replicas replicas = situation.observed().replicas();
+        if (replicas.count() > 0) {
+            return new Decision.Act(
+                    new EnsembleStep.ScaleDown(replicas, 0, List.of()),
+                    "a server that still has data would vote with it");
+        }
+        Optional<Decision> ending = Stop.awaitEnd(situation, Gate.RESTORE, "before the volumes are filled");
+        if (ending.isPresent()) {
+            return ending.get();
+        }
+        Filling filling = situation.observed().backups().filling();
+        Optional<Decision> stranded = stallForLostNodes(situation);
+        if (stranded.isPresent() && filling.state() != Filling.State.DONE) {
+            return stranded.get();
+        }
+        boolean untouched = situation.observed().status().memory().canCancel();
+        return switch (filling.state()) {
+            case NOT_BEGUN ->
+                new Decision.Act(
+                        untouched
+                                ? new DataStep.CheckBackup(
+                                        from, fill(situation, from).servers())
+                                : fill(situation, from),
+                        "no server runs");
+            case CHECKED ->
+                new Decision.Act(
+                        untouched ? new StatusStep.CommitRestore() : fill(situation, from), "the data can be restored");
+            case RUNNING -> new Decision.Wait(Gate.RESTORE, filling.detail(), Optional.empty());
+            case FAILED -> new Decision.Stalled(Gate.RESTORE, filling.detail());
+            case DONE -> filled(situation, from);
+        };
+    }
+
+    /** The survivor is filled too: with its own files, it would keep the sessions that have ended for the others. */
+    private static Decision filled(Situation situation, RestoreSource from) {
+        if (from instanceof Recovery recovery && recovery.copy() == null) {
+            Set<Integer> others = new TreeSet<>(situation.members().ids());
+            others.remove(recovery.survivor());
+            return begin(
+                    new Recovery(recovery.survivor(), Collections.min(others)),
+                    Optional.empty(),
+                    "the other members have the data, and the survivor's own volumes are next");
+        }
+        return new Decision.Act(new StatusStep.EndRestore(), "all volumes have the restored data");
+    }
+
+    private static DataStep.FillVolumes fill(Situation situation, RestoreSource from) {
+        // A rollback must not carry out a change of the membership that waits, and a survivor must stay a member.
+        Membership first = membership(
+                situation,
+                Rollback.isInProgress(situation) || from instanceof Recovery
+                        ? situation.members()
+                        : situation.desired().membership());
+        Set<Integer> servers = new TreeSet<>(first.ids());
+        situation.observed().volumes().stream()
+                .filter(volume -> volume.origin() != Origin.DELETED)
+                .map(Volume::member)
+                .forEach(servers::add);
+        if (from instanceof Recovery recovery) {
+            servers.removeIf(server ->
+                    recovery.copy() == null ? server == recovery.source() : !server.equals(recovery.survivor()));
+        }
+        // The survivor gets the epoch that the others have got, since a server follows no leader of a lower one.
+        boolean isSecondFill = from instanceof Recovery recovery && recovery.copy() != null;
+        EnsembleStatus status = situation.observed().status();
+        return new DataStep.FillVolumes(
+                from, servers, first, isSecondFill ? Epochs.known(status) : Epochs.next(status));
+    }
+
+    /** The membership with which these members start. The status has no groups, weights and ports, so they are those of the spec. */
+    static Membership membership(Situation situation, Membership members) {
+        Membership wanted = situation.desired().membership();
+        Membership plain = Membership.ofMajority(0, members.voters(), members.observers());
+        Membership counted =
+                plain.voters().equals(wanted.voters()) ? plain.counting(wanted.groups(), wanted.weights()) : plain;
+        return situation.desired().spec().tls().requiredForClients() ? counted.withTlsOnly(counted.ids()) : counted;
+    }
+
+    /** Stalls a restore whose servers have stopped, if a node with one of their volumes has been deleted since. */
+    private static Optional<Decision> stallForLostNodes(Situation situation) {
+        SortedMap<String, LostNode> lost =
+                new TreeMap<>(situation.observed().topology().lost());
+        if (lost.isEmpty()) {
+            return Optional.empty();
+        }
+        String loss = lost.entrySet().stream()
+                .map(claim -> "PVC " + claim.getKey() + " is on node "
+                        + claim.getValue().name() + ", which no longer exists")
+                .collect(joining("; "));
+        Recovery recovery = situation.observed().status().memory().recovering();
+        boolean isSource = recovery != null
+                && situation.observed().volumesOf(recovery.source()).stream()
+                        .anyMatch(volume -> lost.containsKey(volume.claim()));
+        if (isSource) {
+            return Optional.of(
+                    new Decision.Stalled(
+                            Gate.RESTORE,
+                            loss + ". The recovery reads member " + recovery.source()
+                                    + ", so keep its PVCs: bring back the node, or run the restore command again with another member or with --backup"));
+        }
+        List<String> fillingPods = List.of(
+                "-l", ObjectNames.DATA_LABEL + "=" + situation.desired().id().name());
+        return Optional.of(new Decision.Stalled(
+                Gate.RESTORE,
+                loss
+                        + ". Bring back the node, or run this, which retains the old volumes; the restore then continues on new ones: "
+                        + VolumeCommands.retainAndDelete(situation, List.copyOf(lost.keySet()), fillingPods)));
+    }
+}

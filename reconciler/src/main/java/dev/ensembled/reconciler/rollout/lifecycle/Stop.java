@@ -1,0 +1,276 @@
+package dev.ensembled.reconciler.rollout.lifecycle;
+
+import dev.ensembled.reconciler.desired.Desired;
+import dev.ensembled.reconciler.observed.Instance;
+import dev.ensembled.reconciler.observed.Member;
+import dev.ensembled.reconciler.observed.Membership;
+import dev.ensembled.reconciler.observed.Observed;
+import dev.ensembled.reconciler.observed.Observed.Replicas;
+import dev.ensembled.reconciler.observed.Revision;
+import dev.ensembled.reconciler.observed.Server;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.decision.StatusStep;
+import dev.ensembled.reconciler.rollout.gate.DisruptionGates;
+import dev.ensembled.reconciler.rollout.gate.GateCheck;
+import dev.ensembled.reconciler.rollout.gate.GateCheck.Closed;
+import dev.ensembled.reconciler.rollout.situation.Rejection;
+import dev.ensembled.reconciler.rollout.situation.Situation;
+import dev.ensembled.reconciler.spec.model.BackupStatus;
+import dev.ensembled.reconciler.spec.model.Requests;
+import dev.ensembled.reconciler.spec.model.RolloutSpec.Approval;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * How {@code spec.stopped} ends all servers, and how they start again (docs/invariants.md, rule 18).
+ *
+ * <ol>
+ *   <li>Finish a restore, a bootstrap or a rolling restart that is in progress. The ensemble need not be healthy.
+ *   <li>Wait for the pause, the window, the approval and a running backup, while repairs go on. Take a last backup.
+ *   <li>Scale to no replica, and record that. From then on only the objects are kept as the spec wants them, except for the pod template.
+ *   <li>When the field is gone, remove the record. {@code Repair} then starts the servers as after the loss of all pods.
+ * </ol>
+ */
+public final class Stop {
+    private static final List<GateCheck> GATES = List.of(
+            new GateCheck(Gate.PAUSED, DisruptionGates::notPaused),
+            new GateCheck(Gate.WINDOW, DisruptionGates::windowIsOpen),
+            new GateCheck(Gate.APPROVAL, Stop::approved),
+            new GateCheck(Gate.BACKUP, Stop::noBackupRuns));
+
+    private static final Decision START =
+            new Decision.Act(new StatusStep.RecordStop(false), "spec.stopped was removed");
+
+    private Stop() {}
+
+    /** Whether the stop was carried out, and no server may run. */
+    public static boolean isRecorded(Situation situation) {
+        return situation.observed().status().memory().keepsStopped();
+    }
+
+    private static boolean isWanted(Situation situation) {
+        return situation.desired().spec().stopped();
+    }
+
+    /** Returns the decision for a stopped ensemble, or the step that stops it; empty if it goes on running. */
+    public static Optional<Decision> next(Situation situation, Rejection.Rule prepareObjects) {
+        if (isRecorded(situation)) {
+            return Optional.of(isWanted(situation) ? keepStopped(situation, prepareObjects) : start(situation));
+        }
+        return Rejection.skipping(situation, List.of(Stop::requested))
+                .filter(decision -> decision.act().isPresent());
+    }
+
+    /** Returns the step that stops a running ensemble, or the gate that holds it; empty if other steps have to come first. */
+    public static Optional<Decision> requested(Situation situation) {
+        if (!isWanted(situation) || Restoration.isBegun(situation)) {
+            return Optional.empty();
+        }
+        Observed observed = situation.observed();
+        if (hasNoServers(observed) && !observed.status().wasBootstrapped()) {
+            // The ensemble is new, or has lost its status while it was stopped.
+            return Optional.of(stop(situation));
+        }
+        boolean mayStop = situation.refusal().isEmpty()
+                && (observed.target().isPresent() || hasNoServers(observed))
+                && unfinished(situation).isEmpty();
+        return mayStop ? prepare(situation).or(() -> Optional.of(stop(situation))) : Optional.empty();
+    }
+
+    private static Optional<Decision> prepare(Situation situation) {
+        return GateCheck.firstClosed(GATES, situation).or(() -> DueBackup.beforeStop(situation));
+    }
+
+    /** Returns the warning for a plan that would leave volumes on nodes without pods; empty if there are none, or that is unknown. */
+    public static Optional<String> warning(Desired desired, Observed observed) {
+        Set<String> nodes = new TreeSet<>(observed.topology().local().values());
+        if (!desired.spec().stopped() || nodes.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of("its volumes are tied to nodes (" + String.join(", ", nodes)
+                + "), and an autoscaler deletes empty nodes with their disks: exclude these nodes from scale-down while it is stopped"
+                + (desired.spec().backup() == null ? ", or add spec.backup, which takes a backup before the stop" : "")
+                + " (docs/operations.md#stop-and-start)");
+    }
+
+    /** Returns what holds the stop that the spec asks for, whatever is repaired meanwhile. */
+    public static Optional<Decision> heldBy(Situation situation) {
+        return isWanted(situation) && !isRecorded(situation)
+                ? unfinished(situation)
+                        .<Decision>map(what ->
+                                new Decision.Wait(Gate.STOP, "the stop waits for the end of " + what, Optional.empty()))
+                        .or(() -> prepare(situation).filter(held -> held.act().isEmpty()))
+                : Optional.empty();
+    }
+
+    /** Whether a new pod template has to wait for the next start. A rolling restart that is in progress may need it to end. */
+    public static boolean holdsRelease(Situation situation) {
+        return isWanted(situation) && !isRolling(situation);
+    }
+
+    /** The membership that the servers are expected to have on their volumes. */
+    public static Membership membership(Situation situation) {
+        return Restoration.membership(situation, situation.members())
+                .committedAs(situation.members().version());
+    }
+
+    /** The version that all servers run before a stop. An upgrade that ends in a stop is never done, which would record it. */
+    public static Optional<String> lastVersion(Situation situation) {
+        List<String> versions = situation.serving().stream()
+                .map(Server.Serving::version)
+                .distinct()
+                .toList();
+        if (!isWanted(situation)
+                || versions.size() != 1
+                || !situation.counted().stream().allMatch(Member::serves)) {
+            return Optional.empty();
+        }
+        // Servers do not report the suffix that the spec may have.
+        String wanted = situation.desired().spec().version();
+        return Optional.of(wanted.startsWith(versions.get(0) + "-") ? wanted : versions.get(0));
+    }
+
+    /** Returns the step that starts a stopped ensemble, also beside a refused spec; empty if it runs or stays stopped. */
+    public static Optional<Decision> starting(Situation situation) {
+        return isRecorded(situation) && !isWanted(situation) ? Optional.of(START) : Optional.empty();
+    }
+
+    private static Optional<String> unfinished(Situation situation) {
+        if (situation.observed().status().memory().wantedData().isPresent()) {
+            return Optional.of("the restore");
+        }
+        if (mayBeginToServe(situation)) {
+            return Optional.of("the bootstrap");
+        }
+        if (isRolling(situation)) {
+            return Optional.of("the rolling restart, so that no untested pod template starts on all servers at once."
+                    + " Finish or revert that change");
+        }
+        return awaitsSanityTest(situation) ? Optional.of("the sanity test of the pod template") : Optional.empty();
+    }
+
+    /** Servers that served unseen before they ended would be given permits to bootstrap again (rule 10). */
+    private static boolean mayBeginToServe(Situation situation) {
+        return !situation.isBootstrapped()
+                && situation.counted().stream()
+                        .filter(member ->
+                                member.instance().flatMap(Instance::permit).isPresent())
+                        .anyMatch(member -> !situation.isPastDeadline(member));
+    }
+
+    /** Whether a start would move servers to a pod template that has not passed the sanity test with all of them (rule 14). */
+    private static boolean isRolling(Situation situation) {
+        return untested(situation)
+                .filter(target -> situation.counted().stream()
+                        .flatMap(member -> member.instance().stream())
+                        .anyMatch(instance -> !instance.aspects().equals(target.aspects())))
+                .isPresent();
+    }
+
+    /** The last old pod is gone before its successor has run. Servers that have failed on the template may be stopped. */
+    private static boolean awaitsSanityTest(Situation situation) {
+        Observed observed = situation.observed();
+        return untested(situation).isPresent()
+                && !hasNoServers(observed)
+                && !situation.fingerprint().hasSameServers(situation.proof())
+                && !observed.status().isTrue("Stalled")
+                && situation.counted().stream().noneMatch(situation::isPastDeadline);
+    }
+
+    private static Optional<Revision> untested(Situation situation) {
+        return situation
+                .observed()
+                .target()
+                .filter(target -> situation.isBootstrapped() && !situation.isTested(target.id()));
+    }
+
+    /** Pods outlive a StatefulSet that is being recreated. */
+    private static boolean hasNoServers(Observed observed) {
+        return observed.replicas().count() == 0
+                && (!observed.replicas().equals(Replicas.NONE)
+                        || observed.instances().isEmpty());
+    }
+
+    /** A stop ends the leader too, and no approval of single members covers it. */
+    private static Optional<Closed> approved(Situation situation) {
+        Desired desired = situation.desired();
+        return desired.spec().rollout().approval() == Approval.None
+                        || desired.requests().approvesAll(desired.generation())
+                ? Optional.empty()
+                : Closed.because("the stop of all servers is an outage, and waits for approval: "
+                        + Requests.command(desired.id(), Requests.APPROVE, Long.toString(desired.generation())));
+    }
+
+    private static Optional<Closed> noBackupRuns(Situation situation) {
+        return situation
+                .observed()
+                .backups()
+                .status()
+                .map(BackupStatus::running)
+                .flatMap(since -> Closed.because("the stop waits for the backup that began at " + since));
+    }
+
+    private static Decision stop(Situation situation) {
+        Observed observed = situation.observed();
+        return new Decision.Act(
+                hasNoServers(observed)
+                        ? new StatusStep.RecordStop(true)
+                        : new EnsembleStep.StopServers(observed.replicas()),
+                "spec.stopped is true");
+    }
+
+    private static Decision keepStopped(Situation situation, Rejection.Rule prepareObjects) {
+        Observed observed = situation.observed();
+        if (observed.replicas().count() > 0) {
+            return stop(situation);
+        }
+        // A new ensemble gets no objects: without the status, they would be taken for a sign that it has served (rule
+        // 10).
+        boolean exists = observed.remains() || observed.status().wasBootstrapped();
+        return prepareObjects
+                .apply(situation)
+                .filter(step -> exists)
+                .or(() -> awaitEnd(situation, Gate.STOP, "since the ensemble is being stopped"))
+                .or(() -> Rejection.any(situation))
+                .orElseGet(() -> new Decision.Done(true));
+    }
+
+    /** A server that is about to end must not be taken for one that has started. */
+    private static Decision start(Situation situation) {
+        Observed observed = situation.observed();
+        boolean areEnding =
+                hasNoServers(observed) && observed.members().stream().anyMatch(Member::isHealthy);
+        return awaitEnd(situation, Gate.STOP, "before the servers start again")
+                .filter(ending -> areEnding)
+                .orElse(START);
+    }
+
+    /** Waits at this gate until no member has an instance. On a node that does not answer, a server may run for ever. */
+    static Optional<Decision> awaitEnd(Situation situation, Gate gate, String why) {
+        Instant deadline = Optional.ofNullable(situation.observed().status().rollout())
+                .filter(held -> gate.toString().equals(held.gate()))
+                .map(held -> Instant.parse(held.since()))
+                .orElse(situation.now())
+                .plus(situation.desired().spec().rollout().progressDeadline());
+        return situation.observed().members().stream()
+                .filter(member -> member.instance().isPresent())
+                .findFirst()
+                .map(member -> {
+                    String ending = "member " + member.id() + " is ending, " + why;
+                    return situation.now().isBefore(deadline)
+                            ? new Decision.Wait(gate, ending, Optional.of(deadline))
+                            : new Decision.Stalled(
+                                    gate,
+                                    ending
+                                            + ", and its node does not report that it has ended: repair that node, or kubectl delete node "
+                                            + member.instance()
+                                                    .flatMap(Instance::location)
+                                                    .orElse("NAME"));
+                });
+    }
+}

@@ -1,0 +1,203 @@
+package dev.ensembled.reconciler.rollout.repair;
+
+import static java.util.stream.Collectors.toUnmodifiableSet;
+
+import dev.ensembled.reconciler.desired.Desired;
+import dev.ensembled.reconciler.observed.Instance;
+import dev.ensembled.reconciler.observed.Member;
+import dev.ensembled.reconciler.observed.Observed;
+import dev.ensembled.reconciler.plan.Plan;
+import dev.ensembled.reconciler.plan.Plan.OutdatedMember;
+import dev.ensembled.reconciler.plan.RestartReason;
+import dev.ensembled.reconciler.rollout.change.Upgrade;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.Fingerprint;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.gate.DisruptionGates;
+import dev.ensembled.reconciler.rollout.gate.GateCheck;
+import dev.ensembled.reconciler.rollout.situation.SanityFailures;
+import dev.ensembled.reconciler.rollout.situation.Situation;
+import dev.ensembled.reconciler.spec.model.FailedSanityTest;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Decides what follows from a sanity test that keeps failing while all servers serve, for example at a revision that
+ * asks clients for credentials which ensembled does not have.
+ *
+ * <ol>
+ *   <li>The test is tried again. The status has the time since which it has failed for exactly these instances, across elections.
+ *   <li>After {@code progressDeadline} the ensemble stalls at the gate of the test, which is still tried again
+ *       (docs/invariants.md, rule 6).
+ *   <li>A member of a revision that never passed the test with all members is a suspect. If another revision is wanted,
+ *       the suspect is restarted first, without waiting for the test: this is how a revert heals (rule 7). It serves,
+ *       so every gate of a healthy member except this one holds for it. So is a member that refuses the test and has a
+ *       former password of ensembled.
+ *   <li>The wanted revision may be bad as well, and must not spread by such restarts: unless it is the last revision
+ *       that passed the test, a suspect is restarted only while no member is at the wanted revision, or if the test
+ *       fails through that suspect itself and the leader, through which all writes go, is not at the wanted revision
+ *       either. If the status does not have the last revision that passed, a quorum at the wanted revision counts as
+ *       tested.
+ *   <li>If the same instances passed the test before an election, only the leader has changed. No template is withdrawn then, and there
+ *       are suspects only if the leader's revision is untested.
+ * </ol>
+ */
+public final class FailingSanityTest {
+    private FailingSanityTest() {}
+
+    /** Returns the decision to report after the test failed. */
+    public static Decision decision(
+            Desired desired, Observed observed, FailedSanityTest failed, String reason, Instant now) {
+        Situation situation = Situation.of(desired, observed, now);
+        Instant deadline =
+                Instant.parse(failed.since()).plus(desired.spec().rollout().progressDeadline());
+        String failure = "the sanity test fails through member " + failed.member() + ": " + reason;
+        if (now.isBefore(deadline)) {
+            return new Decision.Wait(Gate.SANITY_TEST, failure, Optional.of(deadline));
+        }
+        return new Decision.Stalled(
+                Gate.SANITY_TEST,
+                failure + ". It has failed since " + failed.since() + ". " + advice(situation, failed));
+    }
+
+    private static String advice(Situation situation, FailedSanityTest failed) {
+        return suspects(situation, failed)
+                .findFirst()
+                .flatMap(suspect -> closedGate(situation, suspect).map(gate -> describeHeld(suspect, gate)))
+                .orElseGet(() -> revertMayHelp(situation, failed)
+                        ? "No other member is restarted until the test passes. Repair the cause of the error, or push a"
+                                + " fix or a revert; members that were restarted for the last change are then restarted"
+                                + " first"
+                        : "Repair the cause of the error; the servers' logs may name it. The test is retried, and members"
+                                + " on a tested revision are not restarted until it passes");
+    }
+
+    private static boolean revertMayHelp(Situation situation, FailedSanityTest failed) {
+        return !clearsEveryRevision(situation, failed)
+                && situation.counted().stream().anyMatch(situation::revertMayHelp);
+    }
+
+    private static String describeHeld(OutdatedMember suspect, Decision gate) {
+        String text = "Member " + suspect.member().id() + " is not at the desired revision, and is restarted first"
+                + " when this gate opens: ";
+        return text + gate.closedGate().map(name -> name + ", " + gate.reason()).orElse("");
+    }
+
+    /** Whether no revision explains the failure: each instance has passed the test, and the leader's revision has passed it as a leader. */
+    private static boolean clearsEveryRevision(Situation situation, FailedSanityTest failed) {
+        return SanityFailures.passedBefore(situation, failed)
+                && situation.observed().leader().flatMap(Member::instance).stream()
+                        .allMatch(leader -> situation.isTested(leader.revision()));
+    }
+
+    /**
+     * Whether the last test failed with an instance of the wanted revision, which never passed it: that revision must not
+     * spread, except to the member through which the test fails. Other instances may have been created since then, so
+     * the fingerprint of the test is not compared.
+     */
+    static boolean keepsFromSpreading(Situation situation, Member member) {
+        FailedSanityTest failed = situation.observed().status().memory().failedSanityTest();
+        String wanted = situation.observed().target().orElseThrow().id();
+        String lastTested = situation.observed().status().memory().sanityTestedRevision();
+        return failed != null
+                && failed.since() != null
+                && !SanityFailures.failsThrough(situation, member)
+                && !wanted.equals(lastTested)
+                && situation.counted().stream()
+                        .anyMatch(counted -> isAt(wanted, counted) && SanityFailures.tookPart(counted, failed))
+                && !wasTestedByQuorum(situation, wanted, lastTested);
+    }
+
+    /** Returns the restart of a suspect; empty if there is none, or while a gate is closed for it. */
+    static Optional<Decision> restartSuspect(Situation situation) {
+        return Optional.ofNullable(situation.observed().status().memory().failedSanityTest())
+                .filter(failed -> situation.fingerprint().hasSameServers(Fingerprint.parse(failed.fingerprint())))
+                .filter(failed ->
+                        !situation.now().isBefore(Instant.parse(failed.since()).plus(SanityFailures.MINIMUM_FAILURE)))
+                .flatMap(failed -> suspects(situation, failed).findFirst())
+                .filter(suspect -> closedGate(situation, suspect).isEmpty())
+                .map(suspect -> Upgrade.backup(situation)
+                        .orElseGet(() -> Decision.Act.restart(
+                                suspect,
+                                suspect.member().id()
+                                        + " goes first: the sanity test fails, and this revision never passed it")));
+    }
+
+    private static Optional<Decision> closedGate(Situation situation, OutdatedMember suspect) {
+        return GateCheck.firstClosed(HealthGates.AFTER_SANITY_TEST, situation)
+                .or(() -> GateCheck.firstClosed(DisruptionGates.of(suspect.member()), situation));
+    }
+
+    /** In the order of restarts: the member through which the test fails, then as planned. */
+    private static Stream<OutdatedMember> suspects(Situation situation, FailedSanityTest failed) {
+        if (!situation.restartsUpdate()) {
+            return Stream.empty();
+        }
+        String wanted = situation.observed().target().orElseThrow().id();
+        String lastTested = situation.observed().status().memory().sanityTestedRevision();
+        boolean cleared = clearsEveryRevision(situation, failed);
+        // This includes members that are being removed, since no member is removed before the test has passed.
+        List<OutdatedMember> suspects = Plan.outdated(situation.desired(), situation.observed()).stream()
+                .filter(outdated -> situation.counted().contains(outdated.member()))
+                .filter(outdated -> outdated.member().serves())
+                .filter(outdated -> !outdated.instance().revision().equals(wanted))
+                .filter(outdated -> (!cleared && !outdated.instance().revision().equals(lastTested))
+                        || refusesTheNewPassword(outdated, failed))
+                .toList();
+        List<OutdatedMember> failing = suspects.stream()
+                .filter(suspect -> Objects.equals(suspect.member().id(), failed.member()))
+                .toList();
+        // A non-committing leader makes every test fail, and a member that is restarted could not join it again.
+        if (NonCommittingLeader.isSuspected(situation)) {
+            return Stream.empty();
+        }
+        if (wanted.equals(lastTested) || situation.counted().stream().noneMatch(member -> isAt(wanted, member))) {
+            return Stream.concat(failing.stream(), suspects.stream());
+        }
+        boolean leaderIsAtWantedRevision = situation
+                .observed()
+                .leader()
+                .filter(leader -> isAt(wanted, leader))
+                .isPresent();
+        return leaderIsAtWantedRevision && !wasTestedByQuorum(situation, wanted, lastTested)
+                ? Stream.empty()
+                : failing.stream();
+    }
+
+    /**
+     * Whether a member may refuse the test only because it has a former password of ensembled: if the Secret with the passwords was deleted, a
+     * restart is the only remedy.
+     */
+    private static boolean refusesTheNewPassword(OutdatedMember outdated, FailedSanityTest failed) {
+        return Boolean.TRUE.equals(failed.refused())
+                && Objects.equals(outdated.member().id(), failed.member())
+                && outdated.reasons().contains(RestartReason.CREDENTIALS_CHANGED);
+    }
+
+    /**
+     * The last revision that passed may be missing in the status. But a quorum gets to a revision only by passing the test
+     * with it.
+     */
+    private static boolean wasTestedByQuorum(Situation situation, String wanted, String lastTested) {
+        return lastTested == null && isQuorumAt(wanted, situation);
+    }
+
+    private static boolean isQuorumAt(String revision, Situation situation) {
+        Set<Integer> there = situation.counted().stream()
+                .filter(member -> isAt(revision, member))
+                .map(Member::id)
+                .collect(toUnmodifiableSet());
+        return situation.quorum().filter(quorum -> quorum.isFormedBy(there)).isPresent();
+    }
+
+    private static boolean isAt(String revision, Member member) {
+        return member.instance()
+                .map(Instance::revision)
+                .filter(revision::equals)
+                .isPresent();
+    }
+}

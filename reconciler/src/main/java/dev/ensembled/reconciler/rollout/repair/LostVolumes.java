@@ -1,0 +1,152 @@
+package dev.ensembled.reconciler.rollout.repair;
+
+import dev.ensembled.reconciler.observed.Instance;
+import dev.ensembled.reconciler.observed.Instance.Problem;
+import dev.ensembled.reconciler.observed.Member;
+import dev.ensembled.reconciler.observed.Topology.LostNode;
+import dev.ensembled.reconciler.observed.Volume;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
+import dev.ensembled.reconciler.rollout.gate.GateCheck;
+import dev.ensembled.reconciler.rollout.situation.Situation;
+import dev.ensembled.reconciler.rollout.situation.VolumeCommands;
+import dev.ensembled.reconciler.spec.model.StorageSpec.Replacement;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * A member that cannot reach its volumes: no node can use them, or its node cannot mount them. If their node is deleted, and with
+ * {@code spec.storage.replacement: Rolling}, it gets new volumes once the node has been gone for the progress deadline and the others are a
+ * quorum, and so have all data. Otherwise a user gives it new ones. It then comes back as any {@linkplain DataLoss member with a blank disk}.
+ */
+record LostVolumes(Situation situation, Member member, Instance instance) {
+    /** How the scheduler says that a volume keeps a pod from a node. No step depends on it that a user has not asked for. */
+    private static final Pattern VOLUME_AFFINITY = Pattern.compile("(?i)volume('s)? node affinity");
+
+    static final String DOCS = " (docs/nodes.md#recover-from-a-dead-node)";
+
+    static Optional<LostVolumes> of(Situation situation, Member member) {
+        return member.instance()
+                .map(instance -> new LostVolumes(situation, member, instance))
+                .filter(LostVolumes::areOutOfReach);
+    }
+
+    private boolean areOutOfReach() {
+        return isUnmounted()
+                || (instance.problem() == Problem.UNSCHEDULABLE
+                        && (isNodeDeleted()
+                                || VOLUME_AFFINITY.matcher(instance.message()).find()));
+    }
+
+    private boolean isUnmounted() {
+        return instance.problem() == Problem.DATA_VOLUME;
+    }
+
+    boolean isNodeDeleted() {
+        return node().isPresent();
+    }
+
+    /** Returns the rebuild of the next member; empty if none is due. */
+    static Optional<Decision> next(Situation situation) {
+        return situation.observed().members().stream()
+                .filter(member -> situation.isWanted(member.id()))
+                .flatMap(member -> of(situation, member).flatMap(LostVolumes::rebuild).stream())
+                .findFirst();
+    }
+
+    private Optional<Decision> rebuild() {
+        return node().filter(node -> isAutomatic() && !situation.now().isBefore(due(node)) && held().isEmpty())
+                .map(node -> new Decision.Act(
+                        new MemberStep.Rebuild(member.id(), instance, node.name(), claims(true), claims(false)),
+                        "node " + node.name()
+                                + " has been gone for the progress deadline, and the others are a quorum"));
+    }
+
+    private Stream<Volume> volumes() {
+        return situation.observed().volumesOf(member.id()).stream();
+    }
+
+    /** A claim without a volume holds no data, and stays. */
+    List<String> boundClaims() {
+        return volumes()
+                .filter(volume -> volume.capacityBytes() > 0)
+                .map(Volume::claim)
+                .toList();
+    }
+
+    private List<String> claims(boolean lost) {
+        return boundClaims().stream()
+                .filter(claim -> situation.observed().topology().lost().containsKey(claim) == lost)
+                .toList();
+    }
+
+    private Optional<LostNode> node() {
+        return volumes()
+                .map(volume -> situation.observed().topology().lost().get(volume.claim()))
+                .filter(Objects::nonNull)
+                .findFirst();
+    }
+
+    private boolean isAutomatic() {
+        return situation.desired().spec().storage().replacement() == Replacement.Rolling;
+    }
+
+    private Instant due(LostNode node) {
+        return node.since().plus(situation.desired().spec().rollout().progressDeadline());
+    }
+
+    private Optional<String> held() {
+        return situation.membership().isEmpty()
+                ? Optional.of("no member serves")
+                : GateCheck.firstClosed(
+                                DataLoss.gates(member, situation.membership().get()), situation)
+                        .map(Decision::reason);
+    }
+
+    /** When the member is rebuilt without a person; empty if it is not. */
+    Optional<Instant> rebuiltAt() {
+        return node().filter(node -> isAutomatic() && held().isEmpty()).map(this::due);
+    }
+
+    /** Names the node that is gone; empty if none is known to be. */
+    Optional<String> describe() {
+        return node().map(node -> "its volume is on node " + node.name() + ", which no longer exists");
+    }
+
+    /** Returns what a user does. */
+    Optional<String> advice() {
+        String repair = repair();
+        if (!situation.hasQuorumWithout(member.id())) {
+            return Optional.of(repair
+                    + StrandedMembers.of(situation)
+                            .map(StrandedMembers::advice)
+                            .orElse(
+                                    "Do not delete its PVCs: the others are not a quorum, so its volume may hold the only"
+                                            + " copy of a write. Bring back its volume or the other members" + DOCS));
+        } else if (isNodeDeleted() && isAutomatic()) {
+            return held().map(held -> "It is not rebuilt because " + held);
+        }
+        String condition =
+                isNodeDeleted() ? "The" : "If the " + (isUnmounted() ? "volume" : "node") + " is gone for good, the";
+        return Optional.of(repair + condition + " others have all data, so give it new volumes: "
+                + VolumeCommands.delete(situation, volumes().map(Volume::claim).toList(), List.of(instance.name()))
+                + (isNodeDeleted() ? ". With spec.storage.replacement: Rolling, ensembled does that itself" : "")
+                + DOCS);
+    }
+
+    private String repair() {
+        if (isUnmounted()) {
+            return "Repair the volume on node " + instance.location().orElse("")
+                    + (situation.revertMayHelp(member) ? ", or revert the push that added it. " : ". ");
+        }
+        return isNodeDeleted()
+                ? ""
+                : "Its volume binds it to a node or zone: uncordon or repair that node, or push a fix"
+                        + (situation.revertMayHelp(member) ? " or a revert" : "")
+                        + " if the pod no longer fits there. ";
+    }
+}

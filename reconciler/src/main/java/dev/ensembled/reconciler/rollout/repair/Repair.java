@@ -1,0 +1,147 @@
+package dev.ensembled.reconciler.rollout.repair;
+
+import dev.ensembled.reconciler.desired.ObjectNames;
+import dev.ensembled.reconciler.observed.ObjectState;
+import dev.ensembled.reconciler.observed.ObjectState.State;
+import dev.ensembled.reconciler.observed.Observed;
+import dev.ensembled.reconciler.observed.Observed.Replicas;
+import dev.ensembled.reconciler.rollout.change.Change;
+import dev.ensembled.reconciler.rollout.change.Release;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
+import dev.ensembled.reconciler.rollout.gate.GateCheck;
+import dev.ensembled.reconciler.rollout.membership.Reconfiguration;
+import dev.ensembled.reconciler.rollout.membership.StartPermits;
+import dev.ensembled.reconciler.rollout.situation.Rejection;
+import dev.ensembled.reconciler.rollout.situation.Rejection.Rule;
+import dev.ensembled.reconciler.rollout.situation.Situation;
+import dev.ensembled.reconciler.rollout.situation.ToleratedDisruptions;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides what brings an ensemble back to full strength, and shows that it is. It works with the released pod template, so no change that
+ * waits or is rejected holds it up (docs/invariants.md, rule 13).
+ *
+ * <ol>
+ *   <li>Give the PDB the {@linkplain ToleratedDisruptions value that the membership tolerates}.
+ *   <li>Restore objects that another manager changed or deleted, and {@linkplain Release#withdraw withdraw} a revision that has failed.
+ *   <li>Test the last reconfiguration {@linkplain SanityTesting by a write}, while all members serve.
+ *   <li>Give a member {@linkplain LostVolumes whose node was deleted} new volumes.
+ *   <li>Permit servers that have no data of their own to start: {@linkplain StartPermits bootstrap members, and learners}.
+ *   <li>Restart a {@linkplain HungMember hung member} after its progress deadline, if the others are a quorum without it.
+ *   <li>Replace outdated members in which no server serves, when the {@linkplain ReplacementGates replacement gates} are open: this costs the
+ *       ensemble nothing, and is how a revert heals.
+ *   <li>Remove {@linkplain DataLoss members that do not serve} from the membership: members that lost their data, and members that are being
+ *       removed and do not run.
+ *   <li>Restart an outdated member that serves and {@linkplain Unready does not become ready}, when all other members are healthy.
+ *   <li>Replace {@linkplain NonCommittingLeader a leader that commits nothing and that no server can join}.
+ *   <li>Wait until all members are healthy: the {@linkplain HealthGates health gates}. A member that is not back by its deadline stalls the
+ *       ensemble here.
+ *   <li>Run the {@linkplain SanityTesting sanity test}, unless it has passed with exactly these instances, membership and epoch; then wait for the
+ *       settle period. While the test fails, {@linkplain FailingSanityTest a member of a revision that never passed it} is restarted first.
+ *   <li>Let a learner {@linkplain Reconfiguration#join join}.
+ * </ol>
+ */
+public final class Repair {
+    private static final List<Rule> OBJECTS =
+            List.of(ToleratedDisruptions::adjustBudget, Repair::restoreObjects, Release::withdraw);
+
+    private static final List<Rule> MEMBERS = List.of(
+            SanityTesting::testReconfiguration,
+            LostVolumes::next,
+            StartPermits::next,
+            HungMember::restart,
+            Repair::replaceNotServing,
+            DataLoss::next,
+            Unready::next,
+            NonCommittingLeader::testOrReplace,
+            situation -> GateCheck.firstClosed(HealthGates.BEFORE_SANITY_TEST, situation),
+            SanityTesting::next,
+            situation -> GateCheck.firstClosed(List.of(HealthGates.SETTLED), situation));
+
+    private Repair() {}
+
+    /** Returns the next step, or the gate that holds it; empty if the ensemble is at full strength. */
+    public static Optional<Decision> next(Situation situation) {
+        return Rejection.skipping(situation, OBJECTS)
+                .or(() -> awaitObjects(situation))
+                .or(() -> members(situation))
+                // A leader that rejects the join may accept it after the restarts of a change.
+                .or(() -> Rejection.skipping(situation, List.of(Reconfiguration::join)));
+    }
+
+    /** A rejected step gives way to another step; otherwise it is the cause of whatever gate follows it. */
+    private static Optional<Decision> members(Situation situation) {
+        Optional<Decision> first =
+                MEMBERS.stream().flatMap(rule -> rule.apply(situation).stream()).findFirst();
+        return first.map(decision -> Rejection.of(situation, decision)
+                .map(gate -> Rejection.skipping(situation, MEMBERS)
+                        .filter(other -> other.act().isPresent())
+                        .orElse(gate))
+                .orElse(decision));
+    }
+
+    /**
+     * Restores what servers and clients need, apart from the objects of a change. The pod template of a StatefulSet that does not exist may be
+     * new in the spec.
+     */
+    private static Optional<Decision> restoreObjects(Situation situation) {
+        Observed observed = situation.observed();
+        boolean lacksReplicas = observed.replicas().count() < situation.replicas();
+        boolean mayWriteWorkload = situation.refusal().isEmpty()
+                || observed.revisions().unreleased().isPresent()
+                || !observed.replicas().equals(Replicas.NONE);
+        List<ObjectState> damaged = situation.plan().objects().stream()
+                .filter(object -> object.isWorkload()
+                        ? mayWriteWorkload && (lacksReplicas || object.state() == State.DRIFTED)
+                        : isNeeded(situation, object))
+                .toList();
+        return situation.applying(damaged, false, "the servers need these objects");
+    }
+
+    /** Certificates are renewed, and the released template is copied, whatever the spec is. A NetworkPolicy that does not exist may be new in it. */
+    private static boolean isNeeded(Situation situation, ObjectState object) {
+        return switch (object.kind()) {
+            case "NetworkPolicy" -> false;
+            case "Secret" ->
+                object.state() == State.DRIFTED
+                        || !situation.observed().certificates().isEmpty();
+            default ->
+                object.state() == State.DRIFTED
+                        || object.name()
+                                .equals(ObjectNames.of(situation.desired()).releasedTemplate());
+        };
+    }
+
+    /**
+     * Waits for the revision of new instances, which the platform computes within a moment. If it cannot, because the StatefulSet is not as
+     * wanted, the members are repaired without it, unless there are none or they still belong to a former owner.
+     */
+    private static Optional<Decision> awaitObjects(Situation situation) {
+        Observed observed = situation.observed();
+        boolean isStuck = observed.objects().stream()
+                .anyMatch(object ->
+                        object.isWorkload() && (object.isPending() || object.state() == State.DRIFT_CONFLICT));
+        boolean areOurs = !observed.instances().isEmpty()
+                && observed.members().stream()
+                        .flatMap(member -> member.instance().stream())
+                        .noneMatch(instance -> instance.aspects().isEmpty());
+        return observed.target().isPresent() || (isStuck && areOurs)
+                ? Optional.empty()
+                : Optional.of(Change.awaitTarget(situation));
+    }
+
+    private static Optional<Decision> replaceNotServing(Situation situation) {
+        return situation.plan().restarts().stream()
+                .filter(outdated -> Release.wouldHelp(situation, outdated))
+                .filter(outdated -> GateCheck.firstClosed(ReplacementGates.of(outdated.member()), situation)
+                        .isEmpty())
+                // The member that has been unavailable for the longest time is broken; another one may soon be back.
+                .min(Comparator.comparing(outdated -> outdated.instance().since()))
+                .map(outdated -> new Decision.Act(
+                        new MemberStep.Replace(outdated.member().id(), outdated.instance(), outdated.reasons()),
+                        "member " + outdated.member().id() + " is outdated and is not serving"));
+    }
+}

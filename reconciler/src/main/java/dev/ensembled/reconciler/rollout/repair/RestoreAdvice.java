@@ -1,0 +1,73 @@
+package dev.ensembled.reconciler.rollout.repair;
+
+import static java.util.stream.Collectors.joining;
+
+import dev.ensembled.reconciler.observed.Member;
+import dev.ensembled.reconciler.rollout.situation.Situation;
+import dev.ensembled.reconciler.spec.model.Backup;
+import dev.ensembled.reconciler.spec.model.BackupStatus;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.MemberStatus;
+import dev.ensembled.reconciler.spec.model.Zxid;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * The ways back for an ensemble without a quorum of data. Each is a sentence that continues a reason, or empty if that way does not exist.
+ *
+ * @param survivors the members that may still have their data
+ */
+record RestoreAdvice(Situation situation, Set<Integer> survivors) {
+    /** The status is not written for each new zxid, so a member may have more than it says. */
+    String fromSurvivor() {
+        // Only a server that runs has shown that it has data: one that is still starting may find a blank disk too.
+        List<Integer> newestFirst = situation.observed().members().stream()
+                .filter(member ->
+                        survivors.contains(member.id()) && member.server().isNotServing())
+                .map(Member::id)
+                .sorted(Comparator.comparingLong(this::lastZxid).reversed())
+                .toList();
+        if (newestFirst.isEmpty()) {
+            return "";
+        }
+        return ". Or recover from a surviving member ("
+                + newestFirst.stream().map(this::describe).collect(joining(", ")) + ") with "
+                + command("--from-member " + newestFirst.get(0))
+                + "; a survivor may lack the last acknowledged writes";
+    }
+
+    /** Names the newest backup, with the command that restores it. */
+    String fromBackup(Function<Backup, String> command) {
+        return Optional.ofNullable(situation.observed().status().backup())
+                .flatMap(BackupStatus::newest)
+                .map(newest -> ". Otherwise, the ensemble can begin again with its backup of "
+                        + newest.time()
+                        + (newest.zxid() == null ? "" : " at zxid 0x" + Long.toHexString(Zxid.parse(newest.zxid())))
+                        + (newest.znodes() == null ? "" : ", which has " + newest.znodes() + " znodes")
+                        + "; what was written after that time is lost"
+                        + (survivors.isEmpty() ? "" : ", also the newer writes that a survivor still has") + ": "
+                        + command.apply(newest))
+                .orElse("");
+    }
+
+    String command(String options) {
+        return "\"ensembled restore " + situation.desired().id().name() + " -n "
+                + situation.desired().id().namespace() + " " + options + "\"";
+    }
+
+    private String describe(int member) {
+        long zxid = lastZxid(member);
+        return "member " + member
+                + (zxid == 0 ? " has no zxid on record" : " was last seen at zxid 0x" + Long.toHexString(zxid));
+    }
+
+    private long lastZxid(int member) {
+        return situation.observed().status().members().stream()
+                .filter(reported -> reported.id() == member)
+                .mapToLong(MemberStatus::zxidOrZero)
+                .findFirst()
+                .orElse(0);
+    }
+}

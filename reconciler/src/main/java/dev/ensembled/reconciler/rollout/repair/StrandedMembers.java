@@ -1,0 +1,118 @@
+package dev.ensembled.reconciler.rollout.repair;
+
+import static java.util.stream.Collectors.joining;
+
+import dev.ensembled.reconciler.observed.Member;
+import dev.ensembled.reconciler.observed.Volume;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.lifecycle.Restoration;
+import dev.ensembled.reconciler.rollout.situation.Quorum;
+import dev.ensembled.reconciler.rollout.situation.Situation;
+import dev.ensembled.reconciler.rollout.situation.VolumeCommands;
+import dev.ensembled.reconciler.spec.model.RestoreSpec;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Members that {@linkplain LostVolumes cannot reach their volumes}, while the others have no quorum of data. Their volumes may hold the only copy
+ * of a write, so the daemon never gives them up (docs/invariants.md, rule 9).
+ *
+ * <p>A restore needs new PVCs for these members: with the old ones, it could not fill them, and two servers whose nodes return would form a
+ * second quorum. The restore command retains the old volumes and deletes their PVCs, with the user's rights. The members then have blank disks,
+ * and the restore is that of {@linkplain DataLoss any other loss}.
+ */
+public final class StrandedMembers {
+    private final Situation situation;
+    private final List<LostVolumes> stranded;
+
+    private StrandedMembers(Situation situation, List<LostVolumes> stranded) {
+        this.situation = situation;
+        this.stranded = stranded;
+    }
+
+    /** Returns these members; empty if there are none, or the others can form a quorum. */
+    static Optional<StrandedMembers> of(Situation situation) {
+        if (!situation.isBootstrapped() || !situation.serving().isEmpty()) {
+            return Optional.empty();
+        }
+        List<LostVolumes> stranded = situation.observed().members().stream()
+                .flatMap(member -> LostVolumes.of(situation, member).stream())
+                .filter(lost -> !lost.boundClaims().isEmpty())
+                .toList();
+        return Optional.of(new StrandedMembers(situation, stranded))
+                .filter(found ->
+                        !stranded.isEmpty() && !Quorum.of(situation.members()).isFormedBy(found.survivors()));
+    }
+
+    /** Whether a restore would have to give this member new PVCs. */
+    public static boolean include(Situation situation, Member member) {
+        return LostVolumes.of(situation, member).isPresent()
+                && of(situation).filter(found -> found.has(member.id())).isPresent();
+    }
+
+    /**
+     * Stalls the ensemble if their nodes are deleted, or a restore waits for them. A node that still exists may be back in a moment, so until then
+     * the members are only down.
+     */
+    Optional<Decision> stall() {
+        if (Restoration.asked(situation).isPresent()) {
+            return Optional.of(new Decision.Stalled(
+                    Gate.DATA_LOST,
+                    describe() + ". The restore waits until " + names()
+                            + " new PVCs. This retains the old volumes, and the restore then continues: " + release()));
+        }
+        return stranded.stream().allMatch(LostVolumes::isNodeDeleted)
+                ? Optional.of(new Decision.Stalled(Gate.DATA_LOST, describe() + ". " + advice()))
+                : Optional.empty();
+    }
+
+    String advice() {
+        RestoreAdvice restore = new RestoreAdvice(situation, survivors());
+        return "Bring back the volumes if you can, and do not delete their PVCs: they may hold the only copy of a write"
+                + " (docs/nodes.md#recover-without-a-quorum)"
+                + restore.fromSurvivor()
+                + restore.fromBackup(backup -> restore.command("--backup " + RestoreSpec.LATEST));
+    }
+
+    private String describe() {
+        Set<Integer> voters = situation.members().voters();
+        return stranded.stream()
+                        .map(lost -> "member " + lost.member().id() + " cannot start: "
+                                + lost.describe().orElseGet(() -> UnavailableMember.describe(lost.instance())))
+                        .collect(joining("; "))
+                + ". " + survivors().stream().filter(voters::contains).count() + " of " + voters.size()
+                + " voters can reach their data, which is not a quorum";
+    }
+
+    private String names() {
+        return stranded.size() == 1 ? "that member has" : "these members have";
+    }
+
+    private String release() {
+        return VolumeCommands.retainAndDelete(
+                situation,
+                stranded.stream().flatMap(lost -> lost.boundClaims().stream()).toList(),
+                stranded.stream().map(lost -> lost.instance().name()).toList());
+    }
+
+    private Set<Integer> survivors() {
+        Set<Integer> survivors = new TreeSet<>();
+        situation.counted().stream()
+                .filter(member -> !member.lostItsData() && !has(member.id()) && !awaitsNewVolumes(member))
+                .forEach(member -> survivors.add(member.id()));
+        return survivors;
+    }
+
+    /** A member whose PVCs were just replaced finds its blank disk only when it gets a node. */
+    private boolean awaitsNewVolumes(Member member) {
+        List<Volume> volumes = situation.observed().volumesOf(member.id());
+        return !volumes.isEmpty() && volumes.stream().allMatch(volume -> volume.capacityBytes() == 0);
+    }
+
+    private boolean has(int member) {
+        return stranded.stream().anyMatch(lost -> lost.member().id() == member);
+    }
+}

@@ -1,0 +1,426 @@
+package dev.ensembled.reconciler.rollout.repair;
+
+import dev.ensembled.reconciler.observed.Cause;
+import dev.ensembled.reconciler.observed.Diagnosis;
+import dev.ensembled.reconciler.observed.Instance;
+import dev.ensembled.reconciler.observed.Instance.Phase;
+import dev.ensembled.reconciler.observed.Instance.Problem;
+import dev.ensembled.reconciler.observed.Member;
+import dev.ensembled.reconciler.rollout.change.Release;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.gate.GateCheck.Closed;
+import dev.ensembled.reconciler.rollout.gate.PeerNames;
+import dev.ensembled.reconciler.rollout.situation.Bootstrap;
+import dev.ensembled.reconciler.rollout.situation.ProgressDeadline;
+import dev.ensembled.reconciler.rollout.situation.Situation;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A member that is not back: why, how long the rollout waits for it, and at which gate the ensemble stalls after that.
+ * Derived from what is observed, so it survives a restart of the daemon.
+ */
+final class UnavailableMember {
+    /** About the interval at which members that move data are observed. */
+    private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(10);
+
+    /** A start that takes longer than this, or than the progress deadline, is late: what is in its way is reported. */
+    private static final Duration USUAL_START = Duration.ofSeconds(60);
+
+    /** A server also closes its connections for a moment whenever it loses its leader. */
+    private static final Duration LONGER_THAN_AN_ELECTION = Duration.ofSeconds(5);
+
+    /** The gates whose cause may be gone at the next revision. */
+    private static final Set<Gate> FIXED_BY_A_PUSH = Set.of(Gate.MEMBER_MAX_BUFFER, Gate.MEMBER_VOLUME_OWNER);
+
+    private final Situation situation;
+    private final Member member;
+    private final ProgressDeadline progressDeadline;
+
+    private UnavailableMember(Situation situation, Member member) {
+        this.situation = situation;
+        this.member = member;
+        this.progressDeadline = ProgressDeadline.of(situation, member);
+    }
+
+    /** Waits for a member until its progress deadline (docs/invariants.md, rule 6). */
+    static Optional<Closed> of(Situation situation, Member member) {
+        return HungMember.describe(situation, member)
+                .or(new UnavailableMember(situation, member)::closed)
+                .map(closed -> PeerNames.explain(situation, member, closed));
+    }
+
+    /**
+     * Whether it is known why the member does not answer: it terminates or starts, or it has only just stopped answering while a member
+     * that needs repair causes one election after the other.
+     */
+    static boolean isSilenceExplained(Situation situation, Member member) {
+        UnavailableMember silent = new UnavailableMember(situation, member);
+        return silent.isTerminating()
+                || silent.isStarting()
+                || (member.server().isUnknown()
+                        && !silent.isUnreadableForLong()
+                        && situation.counted().stream().anyMatch(other -> needsRepair(situation, other)));
+    }
+
+    /** Whether the log of the member reveals a cause that only a person can remove. */
+    static boolean needsRepair(Situation situation, Member member) {
+        return new UnavailableMember(situation, member).repairGate().isPresent();
+    }
+
+    private Optional<Closed> closed() {
+        Optional<Gate> repair = repairGate()
+                .filter(gate -> !FIXED_BY_A_PUSH.contains(gate) || !isOutdated() || progressDeadline.hasPassed());
+        if (repair.isPresent()) {
+            Diagnosis found = diagnosis().orElseThrow();
+            return Closed.stalledAs(
+                    repair.get(),
+                    "member " + member.id() + " cannot serve (" + found.signature() + ")" + notReplaced() + ". "
+                            + explain(found));
+        }
+        String reason = "member " + member.id() + " " + state() + notReplaced() + notCreated();
+        if (ranOutOfMemory() && !isOutdated()) {
+            return Closed.stalledAs(Gate.MEMBER_OUT_OF_MEMORY, reason + ". " + Shortage.of(situation, member));
+        }
+        Optional<Instant> rebuilt = lostVolumes().flatMap(LostVolumes::rebuiltAt);
+        if (rebuilt.isPresent()) {
+            return Closed.until(rebuilt.get(), reason + "; it gets new volumes at " + rebuilt.get());
+        }
+        Optional<Instant> since = unavailableSince();
+        if (since.isEmpty()) {
+            return Closed.because(reason);
+        }
+        Instant deadline = since.get().plus(progressDeadline.duration());
+        if (situation.now().isBefore(deadline)) {
+            return Closed.until(deadline, reason);
+        }
+        return progressDeadline.isProgressing() ? late(reason) : failed(reason);
+    }
+
+    private Optional<LostVolumes> lostVolumes() {
+        return LostVolumes.of(situation, member).filter(lost -> situation.isWanted(member.id()));
+    }
+
+    private String notReplaced() {
+        return ReplacementGates.explain(situation, member)
+                .map(held -> "; it is outdated, and is not replaced because " + held)
+                .orElse("");
+    }
+
+    private String notCreated() {
+        return MissingPods.rejection(situation, member)
+                .map(rejection -> "; ensembled cannot " + rejection)
+                .orElse("");
+    }
+
+    private Optional<Diagnosis> diagnosis() {
+        return member.instance()
+                .filter(instance -> !member.serves())
+                .filter(instance -> instance.phase() == Phase.RUNNING || instance.phase() == Phase.CRASHED)
+                .flatMap(Instance::diagnosis);
+    }
+
+    private String explain(Diagnosis found) {
+        boolean mayBeTheSpec = found.cause() == Cause.RECORD_TOO_LARGE || found.cause() == Cause.DISK_INACCESSIBLE;
+        return found.cause().explanation() + ": " + found.remedy()
+                + (mayBeTheSpec && situation.revertMayHelp(member)
+                        ? ". If the last push caused this, push a revert"
+                        : "");
+    }
+
+    /** The gate for a cause that time does not remove, so that the ensemble stalls without waiting for the deadline. */
+    private Optional<Gate> repairGate() {
+        return diagnosis().flatMap(found -> switch (found.cause()) {
+            case RECORD_TOO_LARGE -> Optional.of(Gate.MEMBER_MAX_BUFFER);
+            case WRONG_OWNER -> Optional.of(Gate.MEMBER_VOLUME_OWNER);
+            case LOG_OF_ZEROS ->
+                Optional.of(Gate.MEMBER_LOG_ZEROS).filter(gate -> !DataLoss.quorumHasItsData(situation));
+            // Without a quorum, its data may be needed, and the next leader may have a higher epoch.
+            case EPOCH_AHEAD -> Optional.of(Gate.MEMBER_EPOCH).filter(gate -> situation.hasQuorumWithout(member.id()));
+            // Memory is judged by the problem of the instance, and ZooKeeper frees space when it starts.
+            case HEAP_FULL, DISK_FULL, DISK_INACCESSIBLE -> Optional.empty();
+        });
+    }
+
+    private boolean isStarting() {
+        return !member.serves()
+                && member.instance()
+                        .filter(instance -> instance.starting() && instance.phase() == Phase.RUNNING)
+                        .filter(instance -> instance.diagnosis().isEmpty() && !instance.ranOutOfMemory())
+                        .isPresent()
+                && !member.lostItsData()
+                && !progressDeadline.hasPassed()
+                && progressDeadline
+                        .since()
+                        .filter(since -> situation.now().isBefore(since.plus(USUAL_START)))
+                        .isPresent();
+    }
+
+    private Optional<Closed> late(String reason) {
+        return Closed.until(
+                situation.now().plus(RECHECK_INTERVAL),
+                reason + "; it still moves data ("
+                        + ProgressDeadline.mebibytes(progressDeadline.moved().orElseThrow()) + " so far)");
+    }
+
+    private Optional<Closed> failed(String reason) {
+        return Closed.stalledAs(
+                stalledGate(),
+                reason + ". Not back within the progress deadline ("
+                        + progressDeadline.duration().toSeconds() + "s). "
+                        + progressDeadline
+                                .repeatedSync()
+                                .or(progressDeadline::tightInitLimit)
+                                .map(cause -> cause + ". ")
+                                .orElse("")
+                        + hint() + advice()
+                        + "; no other member is restarted");
+    }
+
+    private String state() {
+        if (isStarting()) {
+            boolean first = !situation.isBootstrapped() || !situation.members().has(member.id());
+            return (first ? "is starting: " : "is restarting: ")
+                    + (member.answers() ? member.server().detail() : "its server does not answer yet");
+        }
+        if (isTerminating()) {
+            return "is terminating";
+        }
+        if (member.isUnknown() && member.server().isUnknown() && !isUnreadableForLong() && anotherRestarts()) {
+            return "cannot be read at the moment, while another member is restarting";
+        }
+        if (member.isUnknown()) {
+            return "cannot be read: "
+                    + (member.server().isUnknown()
+                            ? member.server().detail()
+                                    + (keepsClosingConnections() ? Shortage.ofConnections(situation) : "")
+                            : member.instance().map(UnavailableMember::describe).orElse(""));
+        }
+        if (member.instance().isEmpty()) {
+            return "has no instance"
+                    + (member.server().isDown() ? ": " + member.server().detail() : "");
+        }
+        Instance instance = member.instance().get();
+        if (member.lostItsData()) {
+            return DataLoss.describeDisk(member)
+                    + DataLoss.removalHeldBecause(situation, member)
+                            .map(reason -> ", and stays in the membership because " + reason)
+                            .orElse("");
+        }
+        return switch (instance.phase()) {
+            case PENDING ->
+                "has not started: "
+                        + lostVolumes().flatMap(LostVolumes::describe).orElseGet(() -> describe(instance));
+            case CRASHED -> "is not running: " + describe(instance);
+            case RUNNING, TERMINATING, UNKNOWN ->
+                member.serves()
+                        ? "serves, but is not ready"
+                        : "runs, but is " + detail()
+                                + (instance.ranOutOfMemory()
+                                        ? "; it ran out of memory before: " + describe(instance)
+                                        : "");
+        };
+    }
+
+    private boolean isTerminating() {
+        return member.instance()
+                .filter(instance -> instance.phase() == Phase.TERMINATING)
+                .isPresent();
+    }
+
+    /** If that is the leader, the others change their role while they are read. */
+    private boolean anotherRestarts() {
+        return situation.counted().stream()
+                .filter(other -> other.id() != member.id())
+                .map(other -> new UnavailableMember(situation, other))
+                .anyMatch(other -> other.isTerminating() || other.isStarting());
+    }
+
+    private boolean keepsClosingConnections() {
+        return member.server().turnedAway() && diagnosis().isEmpty() && isUnreadableForLong();
+    }
+
+    private boolean isUnreadableForLong() {
+        return unreadableSince()
+                .filter(since -> !situation.now().isBefore(since.plus(LONGER_THAN_AN_ELECTION)))
+                .isPresent();
+    }
+
+    private String detail() {
+        return member.server().describe() + ": " + member.server().detail()
+                + Evidence.contradiction(situation, member)
+                        .map(contradiction -> ". Other servers contradict that: " + contradiction)
+                        .orElse("");
+    }
+
+    static String describe(Instance instance) {
+        return instance.message().isBlank() ? instance.reason() : instance.reason() + " (" + instance.message() + ")";
+    }
+
+    /**
+     * Whether its process was ended because of memory, or was restarted after that and does not serve: it would end
+     * again.
+     */
+    private boolean ranOutOfMemory() {
+        return !member.serves()
+                && !member.isUnknown()
+                && member.instance().filter(Instance::ranOutOfMemory).isPresent();
+    }
+
+    private boolean isOutdated() {
+        return situation.plan().restarts().stream()
+                .anyMatch(outdated -> outdated.member().id() == member.id() && Release.wouldHelp(situation, outdated));
+    }
+
+    /** The gate that names what a person has to repair. */
+    private Gate stalledGate() {
+        if (member.instance().isEmpty()) {
+            return Gate.MEMBER_MISSING;
+        }
+        Instance instance = member.instance().get();
+        if (member.isUnknown() || instance.phase() == Phase.TERMINATING) {
+            return Gate.UNKNOWN_MEMBER;
+        }
+        if (member.lostItsData()) {
+            return Gate.MEMBER_DATA;
+        }
+        if (ranOutOfMemory()) {
+            return Gate.MEMBER_OUT_OF_MEMORY;
+        }
+        return switch (instance.phase()) {
+            case PENDING -> notStarting(instance.problem());
+            case CRASHED -> instance.problem() == Problem.DATA_VOLUME ? Gate.MEMBER_VOLUME : Gate.MEMBER_CRASHING;
+            default ->
+                member.serves()
+                        ? Gate.MEMBER_NOT_READY
+                        : member.server().isNotServing() ? Gate.MEMBER_NOT_SERVING : Gate.MEMBER_NOT_LISTENING;
+        };
+    }
+
+    private static Gate notStarting(Problem problem) {
+        return switch (problem) {
+            case UNSCHEDULABLE -> Gate.MEMBER_UNSCHEDULABLE;
+            case IMAGE -> Gate.MEMBER_IMAGE;
+            case VOLUME, DATA_VOLUME -> Gate.MEMBER_VOLUME;
+            case NONE, BACK_OFF, HEAP_FULL, MEMORY_LIMIT, UNRESPONSIVE -> Gate.MEMBER_NOT_STARTING;
+        };
+    }
+
+    /**
+     * If a member of a bootstrapped ensemble has no instance, as under a quota, only the status has the time since
+     * which it is missing; the same holds for a member whose own probe finds it ready and which answers all clients but
+     * ensembled.
+     */
+    private Optional<Instant> unavailableSince() {
+        if (member.instance().isPresent()) {
+            return progressDeadline.since().or(this::unreadableSince);
+        }
+        return situation.isBootstrapped() ? situation.observed().status().missingSince(member.id()) : Optional.empty();
+    }
+
+    private Optional<Instant> unreadableSince() {
+        return situation.observed().status().members().stream()
+                .filter(status -> status.id() == member.id() && status.since() != null)
+                .filter(status -> member.server().isUnknown()
+                        && member.server().describe().equals(status.role()))
+                .map(status -> Instant.parse(status.since()))
+                .findFirst();
+    }
+
+    /** Names the two cases in which the member is not to blame: no server can join the leader, or the member serves after all. */
+    private String hint() {
+        return NonCommittingLeader.suspect(situation)
+                .filter(leader -> member.server().isNotServing())
+                .map(leader -> "Member " + leader.id()
+                        + " has led since a reconfiguration, and no write has succeeded after it: if it answers"
+                        + " no write (ZOOKEEPER-4708), delete its pod. ")
+                .or(() -> Evidence.contradiction(situation, member)
+                        .map(contradiction ->
+                                "It is not replaced while other members contradict its own report. If you know"
+                                        + " that it does not serve, restart it by hand. "))
+                .orElse("");
+    }
+
+    private Optional<String> adviceForNode() {
+        return member.instance()
+                .filter(instance -> instance.phase() == Phase.UNKNOWN)
+                .flatMap(Instance::location)
+                .map(UnavailableMember::adviceForDeadNode)
+                .or(() -> lostVolumes().filter(lost -> !isOutdated()).flatMap(LostVolumes::advice));
+    }
+
+    private static String adviceForDeadNode(String node) {
+        return "Node " + node
+                + " may be down or unreachable: check it, and repair it. If it is dead, first confirm that the machine is off; then release its pods"
+                + " and volumes: kubectl taint node " + node
+                + " node.kubernetes.io/out-of-service=nodeshutdown:NoExecute. If it never comes back, also: kubectl"
+                + " delete node " + node + LostVolumes.DOCS + ". A push does not help";
+    }
+
+    /** A server that finds no leader is not to blame if the nodes of the others are lost. */
+    private Optional<String> adviceForOtherNode() {
+        return situation.counted().stream()
+                .filter(other ->
+                        member.server().isNotServing() && situation.serving().isEmpty())
+                .map(other -> new UnavailableMember(situation, other))
+                .flatMap(other -> other
+                        .adviceForNode()
+                        .map(advice -> "Member " + other.member.id() + " " + other.state() + ". " + advice)
+                        .stream())
+                .findFirst();
+    }
+
+    private String advice() {
+        Optional<String> pause = situation.pause();
+        boolean heldByPause = pause.isPresent()
+                && situation.plan().restarts().stream()
+                        .anyMatch(outdated -> !outdated.member().isHealthy());
+        if (pause.isPresent() && member.lostItsData() && situation.isBootstrapped()) {
+            return "The member is not replaced while " + pause.get() + ": end the pause";
+        }
+        Optional<String> ofNode = adviceForNode().or(this::adviceForOtherNode);
+        if (ofNode.isPresent()) {
+            return ofNode.get();
+        }
+        if (heldByPause) {
+            return "Outdated members are not replaced while " + pause.get() + ": end the pause, or repair the cause";
+        }
+        if (isTerminating()) {
+            return member.instance().flatMap(Instance::location).isPresent()
+                    ? "Its pod is still within its termination grace period, after which Kubernetes kills it: wait"
+                            + " for that. A push does not help"
+                    : "Its process does not end: end it by hand. A push does not help";
+        }
+        if (member.isUnknown()) {
+            return "Repair the cause; the rollout continues when the member can be read. A push does not help: a"
+                    + " member that may be serving is not replaced";
+        }
+        Optional<Diagnosis> disk = diagnosis()
+                .filter(found -> found.cause() == Cause.DISK_FULL || found.cause() == Cause.DISK_INACCESSIBLE);
+        if (disk.isPresent()) {
+            return explain(disk.get());
+        }
+        if (situation.revertMayHelp(member)) {
+            return "Push a fix or a revert, or repair the cause";
+        }
+        return situation.isBootstrapped()
+                ? adviceWithoutAPush()
+                : "The ensemble is being bootstrapped (voters: "
+                        + Bootstrap.bootstrapMembership(
+                                        situation.desired(),
+                                        situation.observed().status())
+                                .voters()
+                                .size()
+                        + "); another number of voters takes effect after that. Push a fix, or repair the cause";
+    }
+
+    private String adviceWithoutAPush() {
+        return member.instance()
+                        .filter(instance -> situation.isTested(instance.revision()))
+                        .isPresent()
+                ? "Its revision has worked before: repair the cause, or push a fix"
+                : "Repair the cause, or push a fix";
+    }
+}

@@ -1,0 +1,128 @@
+package dev.ensembled.reconciler.rollout.situation;
+
+import dev.ensembled.reconciler.observed.Rejections;
+import dev.ensembled.reconciler.observed.Rejections.Rejected;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.decision.Step;
+import java.time.Instant;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** What follows from a spec or a step that is rejected. Neither keeps the ensemble from being repaired (docs/invariants.md, rule 13). */
+public final class Rejection {
+    /** The other gates of a platform often open without a person, as when a certificate is about to be issued. */
+    private static final Set<Gate> STALL_AT_ONCE =
+            EnumSet.of(Gate.REFUSED_BY_API, Gate.IMMUTABLE_FIELD, Gate.FOREIGN_OBJECT, Gate.EVICTION_REFUSED);
+
+    private Rejection() {}
+
+    /** Returns the rejection that only a person can resolve; empty if there is none. */
+    public static Optional<Decision> stalling(Situation situation) {
+        return situation.refusal().or(() -> situation.observed().rejections().steps().stream()
+                .filter(Rejected::required)
+                .map(rejected -> decision(situation, rejected))
+                .filter(Decision::isStalled)
+                .findFirst());
+    }
+
+    /** Returns the gate that holds the step of this decision; empty unless the step was rejected, and is not to be tried again yet. */
+    public static Optional<Decision> of(Situation situation, Decision decision) {
+        return decision.act().flatMap(act -> waiting(situation)
+                .filter(rejected -> rejected.step().equals(act.step().key()))
+                .findFirst()
+                .map(rejected -> decision(situation, rejected)));
+    }
+
+    /** Returns the gate of the first rejection of anything that the spec needs. */
+    public static Optional<Decision> any(Situation situation) {
+        return situation.refusal().or(() -> waiting(situation)
+                .filter(Rejected::required)
+                .findFirst()
+                .map(rejected -> decision(situation, rejected)));
+    }
+
+    /** Returns the first decision of these rules that is not for a rejected step. */
+    public static Optional<Decision> skipping(Situation situation, List<Rule> rules) {
+        return rules.stream()
+                .flatMap(rule -> rule.apply(situation).stream())
+                .filter(decision -> of(situation, decision).isEmpty())
+                .findFirst();
+    }
+
+    /** One reason to take a step, or to wait. Pure. */
+    @FunctionalInterface
+    public interface Rule {
+        Optional<Decision> apply(Situation situation);
+    }
+
+    /** Returns why the eviction that spreads the voters was rejected; empty if it was not, or is to be tried again. */
+    public static Optional<String> ofRebalancing(Situation situation) {
+        return waiting(situation)
+                .filter(rejected -> rejected.step().equals(Step.REBALANCE_KEY))
+                .findFirst()
+                .map(Rejected::reason);
+    }
+
+    /** Returns why the last attempt at the step with this key was rejected; empty if it was not. */
+    public static Optional<String> reasonFor(Situation situation, String key) {
+        return situation.observed().rejections().steps().stream()
+                .filter(rejected -> rejected.step().equals(key))
+                .findFirst()
+                .map(Rejected::reason);
+    }
+
+    private static Stream<Rejected> waiting(Situation situation) {
+        return situation.observed().rejections().steps().stream().filter(rejected -> rejected.waitsAt(situation.now()));
+    }
+
+    private static Decision decision(Situation situation, Rejected rejected) {
+        Gate gate = Gate.named(rejected.gate()).orElseThrow();
+        Instant deadline =
+                rejected.since().plus(situation.desired().spec().rollout().progressDeadline());
+        return STALL_AT_ONCE.contains(gate) || !situation.now().isBefore(deadline)
+                ? new Decision.Stalled(gate, rejected.reason())
+                : new Decision.Wait(gate, rejected.reason(), Optional.of(rejected.retryAt()));
+    }
+
+    /** Returns why nothing of the spec is rolled out; empty if it is acceptable. */
+    static Optional<Decision> ofSpec(Situation situation) {
+        Rejections known = situation.observed().rejections();
+        return known.violations()
+                .<Decision>map(violations -> new Decision.Refused(violations, true))
+                .or(() -> known.unsupported()
+                        .or(() -> Versions.refusal(situation))
+                        .or(() -> nothingToAdopt(situation))
+                        .or(() -> noPortForClients(situation))
+                        .map(Decision.Refused::new));
+    }
+
+    /**
+     * Refuses to remove the port with TLS while the port without TLS is closed: a server that restarts would have no port for
+     * clients at all.
+     */
+    private static Optional<String> noPortForClients(Situation situation) {
+        boolean closed = situation
+                .membership()
+                .filter(committed -> !committed.tlsOnly().isEmpty())
+                .isPresent();
+        return closed && situation.desired().spec().tls().client() == null
+                ? Optional.of("spec.tls.client is removed, and the servers accept no clients without TLS: first set"
+                        + " spec.tls.client.required to false, which opens the port without TLS again, then move the clients, and remove"
+                        + " spec.tls.client after that")
+                : Optional.empty();
+    }
+
+    /** Refuses to adopt what does not exist: with a wrong name or namespace, a new ensemble would be created instead. */
+    private static Optional<String> nothingToAdopt(Situation situation) {
+        boolean exists = situation.isBootstrapped() || situation.observed().remains();
+        return situation.desired().spec().adopt() == null || exists
+                ? Optional.empty()
+                : Optional.of("spec.adopt describes an existing StatefulSet, and there is none with the name "
+                        + situation.desired().id() + ": correct the name or the namespace, or remove spec.adopt to"
+                        + " create a new ensemble");
+    }
+}

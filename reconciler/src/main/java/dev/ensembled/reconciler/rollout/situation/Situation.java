@@ -1,0 +1,273 @@
+package dev.ensembled.reconciler.rollout.situation;
+
+import static java.util.stream.Collectors.toUnmodifiableSet;
+
+import dev.ensembled.reconciler.desired.Desired;
+import dev.ensembled.reconciler.desired.Desired.MemberSlot;
+import dev.ensembled.reconciler.desired.Digest;
+import dev.ensembled.reconciler.observed.Instance;
+import dev.ensembled.reconciler.observed.Member;
+import dev.ensembled.reconciler.observed.Membership;
+import dev.ensembled.reconciler.observed.ObjectState;
+import dev.ensembled.reconciler.observed.Observed;
+import dev.ensembled.reconciler.observed.Revision;
+import dev.ensembled.reconciler.observed.Server;
+import dev.ensembled.reconciler.plan.Plan;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.decision.Fingerprint;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import dev.ensembled.reconciler.spec.model.Zxid;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/**
+ * All the input of a decision, with what is derived from it.
+ *
+ * @param desired while the spec is refused, with the members that the ensemble has
+ * @param refusal why nothing of the spec is rolled out; empty if it is acceptable
+ * @param members the membership by which the ensemble is judged: the committed one as servers report it or as it was
+ *     reported last, or else all servers that may be members; before the bootstrap, the bootstrap members
+ * @param replicas how many replicas should exist now
+ * @param counted the members that count for whether all members are healthy: the members of that membership, and the
+ *     servers that are joining it; not the servers that are neither wanted nor members any more
+ * @param ignoredGates gates that are not checked; none, except in tests that show that each gate is needed
+ */
+public record Situation(
+        Desired desired,
+        Observed observed,
+        Plan plan,
+        Instant now,
+        Optional<Decision> refusal,
+        Membership members,
+        int replicas,
+        List<Member> counted,
+        Set<Gate> ignoredGates) {
+    private static final int NO_MEMBER = -1;
+
+    public static Situation of(Desired desired, Observed observed, Instant now) {
+        return of(desired, observed, Plan.of(desired, observed), now);
+    }
+
+    public static Situation of(Desired desired, Observed observed, Plan plan, Instant now) {
+        Situation asked = of(desired, observed, plan, now, Optional.empty());
+        Optional<Decision> refusal = Rejection.ofSpec(asked);
+        if (refusal.isEmpty()) {
+            return asked;
+        }
+        Desired running = asItRuns(desired, observed);
+        return of(running, observed, Plan.of(running, observed), now, refusal);
+    }
+
+    /**
+     * Returns the members that a refused spec does not change: one for each replica. A member that lost its data is missing in the committed
+     * membership. It was a voter if a voter follows it, or if the others are an even number.
+     */
+    private static Desired asItRuns(Desired desired, Observed observed) {
+        return Bootstrap.committed(observed.members(), observed.status())
+                .map(committed -> {
+                    int replicas = Math.max(observed.replicas().count(), desired.replicasUpTo(committed.highest()));
+                    int lastVoter = Collections.max(committed.voters());
+                    int last = desired.replicasUpTo(lastVoter) % 2 == 0 && !committed.has(lastVoter + 1)
+                            ? lastVoter + 1
+                            : lastVoter;
+                    boolean keepsRoles = desired.members().stream()
+                            .filter(slot -> committed.has(slot.id()))
+                            .allMatch(slot -> slot.voter() == committed.voters().contains(slot.id()));
+                    return keepsRoles && replicas == desired.members().size()
+                            ? desired
+                            : desired.with(IntStream.range(desired.firstId(), desired.firstId() + replicas)
+                                    .mapToObj(id -> new MemberSlot(id, id <= last))
+                                    .toList());
+                })
+                .orElse(desired);
+    }
+
+    private static Situation of(
+            Desired desired, Observed observed, Plan plan, Instant now, Optional<Decision> refusal) {
+        Membership members = Bootstrap.isBootstrapped(observed)
+                ? Bootstrap.committed(observed.members(), observed.status())
+                        .orElseGet(() -> possibleMembers(desired, observed))
+                : Bootstrap.bootstrapMembership(desired, observed.status());
+        int replicas = ReplicaCount.wanted(
+                desired, observed.members(), observed.status(), observed.remains(), observed.volumes());
+        List<Member> counted = observed.members().stream()
+                .filter(member -> members.has(member.id())
+                        || (desired.wants(member.id()) && desired.replicasUpTo(member.id()) <= replicas))
+                .toList();
+        return new Situation(desired, observed, plan, now, refusal, members, replicas, counted, Set.of());
+    }
+
+    /** Returns this situation with these gates open too. */
+    public Situation ignoring(Set<Gate> gates) {
+        Set<Gate> open = new HashSet<>(ignoredGates);
+        open.addAll(gates);
+        return new Situation(desired, observed, plan, now, refusal, members, replicas, counted, Set.copyOf(open));
+    }
+
+    /** Where no server reports the membership, each server that is wanted or has an instance may be a member. */
+    private static Membership possibleMembers(Desired desired, Observed observed) {
+        Membership possible = desired.membership();
+        for (int id : observed.instances()) {
+            possible = possible.has(id) ? possible : possible.with(id, true);
+        }
+        return possible;
+    }
+
+    /** How many members may be unavailable at once by the committed membership. */
+    public int tolerated() {
+        return ToleratedDisruptions.of(desired, observed.members(), observed.status(), now);
+    }
+
+    /** Returns the step that applies these objects; empty if there are none. */
+    public Optional<Decision> applying(List<ObjectState> objects, boolean releases, String reason) {
+        return objects.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        new Decision.Act(new EnsembleStep.Apply(objects, replicas, tolerated(), releases), reason));
+    }
+
+    /** Whether the pod template is what the spec asks for. */
+    public boolean isReleased() {
+        return observed.revisions().unreleased().isEmpty();
+    }
+
+    /** Whether a member that is restarted now comes back on the wanted revision. */
+    public boolean restartsUpdate() {
+        return isReleased() && observed.target().isPresent();
+    }
+
+    /** Whether this is the last revision at which the whole ensemble passed the sanity test. */
+    public boolean isTested(String revision) {
+        return revision.equals(observed.status().memory().sanityTestedRevision());
+    }
+
+    /**
+     * Whether a revert may heal this member: its revision is untested, and there is a tested one to return to. After a start or a restore, and
+     * until the next sanity test passes, all servers have begun anew without a push.
+     */
+    public boolean revertMayHelp(Member member) {
+        EnsembleStatus status = observed.status();
+        long version = Zxid.parse(status.configVersion());
+        // Only a bootstrap and a restore give the membership a version that belongs to no transaction.
+        boolean restored = version != 0 && (int) version == 0 && !proof().hasConfigVersion(version);
+        return status.sanityTested() != null
+                && status.memory().sanityTestedRevision() != null
+                && !restored
+                && member.instance()
+                        .map(Instance::revision)
+                        .or(() -> observed.target().map(Revision::id))
+                        .filter(revision -> !isTested(revision))
+                        .isPresent();
+    }
+
+    /** What pauses the rollout, as a clause; empty if it is not paused. */
+    public Optional<String> pause() {
+        return desired.spec().rollout().paused()
+                ? Optional.of("spec.rollout.paused is true")
+                : desired.requests().pause();
+    }
+
+    /** Whether the ensemble has ever been bootstrapped. */
+    public boolean isBootstrapped() {
+        return Bootstrap.isBootstrapped(observed);
+    }
+
+    /** What the members that serve report. */
+    public List<Server.Serving> serving() {
+        return observed.members().stream()
+                .flatMap(member -> member.server().serving().stream())
+                .toList();
+    }
+
+    /** The newest committed membership that a server reports; empty if none serves. */
+    public Optional<Membership> membership() {
+        return Membership.newest(observed.members().stream().map(Member::server));
+    }
+
+    /** The quorum by that membership. */
+    public Optional<Quorum> quorum() {
+        return membership().map(Quorum::of);
+    }
+
+    public boolean isWanted(int member) {
+        return desired.wants(member);
+    }
+
+    /** Whether a member has not been ready by its progress deadline. */
+    public boolean isPastDeadline(Member member) {
+        return ProgressDeadline.of(this, member).hasPassed();
+    }
+
+    /** Ids of the members that serve and vote. */
+    public Set<Integer> servingVoters() {
+        Set<Integer> voters = quorum().map(Quorum::voters).orElse(Set.of());
+        return observed.members().stream()
+                .filter(Member::serves)
+                .map(Member::id)
+                .filter(voters::contains)
+                .collect(toUnmodifiableSet());
+    }
+
+    /** Whether one leader has a quorum in sync, by its own count too. */
+    public boolean hasQuorum() {
+        return hasQuorumWithout(NO_MEMBER);
+    }
+
+    /** Whether one leader has a quorum in sync, by its own count too, even if this member does not serve. */
+    public boolean hasQuorumWithout(int member) {
+        Set<Integer> others =
+                servingVoters().stream().filter(id -> id != member).collect(toUnmodifiableSet());
+        Optional<Server.Serving> leader = observed.leader()
+                .filter(leading -> leading.id() != member)
+                .flatMap(leading -> leading.server().serving());
+        return leader.isPresent()
+                && Quorum.of(leader.get().membership()).isFormedBy(others)
+                && leader.get().syncedFollowers() >= others.size() - 1
+                && (!leader.get().membership().groups().isEmpty()
+                        || leader.get().syncedFollowers() + 1
+                                > leader.get().membership().voters().size() / 2);
+    }
+
+    /** Identifies the current instances, membership and epoch: it differs after each replacement, reconfiguration and election. */
+    public Fingerprint fingerprint() {
+        // A follower's zxid keeps the previous epoch until the first write.
+        String epoch = observed.leader()
+                .flatMap(leader -> leader.server().serving())
+                .map(leader -> Long.toHexString(leader.zxid() >>> Integer.SIZE))
+                .orElse("");
+        String version = membership()
+                .map(committed -> Long.toHexString(committed.version()))
+                .orElse("none");
+        return new Fingerprint(instancesFingerprint(), epoch, version);
+    }
+
+    /** What the last successful sanity test holds for. */
+    public Fingerprint proof() {
+        return Fingerprint.parse(observed.status().sanityTested());
+    }
+
+    /** Whether the last sanity test passed with these instances, but in another membership. */
+    public boolean reconfiguredSinceSanityTest() {
+        Fingerprint current = fingerprint();
+        return proof().instances().equals(current.instances()) && !proof().hasSameServers(current);
+    }
+
+    /** Whether the last sanity test passed in this membership, with any instances. */
+    public boolean isSanityTested(Membership membership) {
+        return proof().hasConfigVersion(membership.version());
+    }
+
+    private String instancesFingerprint() {
+        return Digest.of(counted().stream()
+                .map(member ->
+                        member.id() + "=" + member.instance().map(Instance::uid).orElse("none"))
+                .toArray(String[]::new));
+    }
+}

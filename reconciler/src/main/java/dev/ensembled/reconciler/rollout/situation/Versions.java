@@ -1,0 +1,122 @@
+package dev.ensembled.reconciler.rollout.situation;
+
+import dev.ensembled.reconciler.desired.CanonicalJson;
+import dev.ensembled.reconciler.observed.Instance;
+import dev.ensembled.reconciler.observed.Member;
+import dev.ensembled.reconciler.observed.Revisions;
+import dev.ensembled.reconciler.observed.Server;
+import dev.ensembled.reconciler.plan.EffectiveState;
+import dev.ensembled.reconciler.plan.RestartReason;
+import dev.ensembled.reconciler.spec.model.EnsembleSpec;
+import dev.ensembled.reconciler.spec.model.ImageTag;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Compares the desired ZooKeeper version with the versions that the servers run, and rejects a downgrade or an image of a different version. */
+public final class Versions {
+    private static final Pattern MINOR = Pattern.compile("^(\\d{1,3})\\.(\\d{1,3})");
+
+    private Versions() {}
+
+    /** Why the wanted version or image is refused. */
+    static Optional<String> refusal(Situation situation) {
+        return downgrade(situation).or(() -> imageOfAnotherVersion(situation));
+    }
+
+    /**
+     * All rules for upgrades go by {@code spec.version}, so a server that is restarted with an image of another version would bypass
+     * them. An image that all servers have already changes nothing, and neither does one whose tag a server has shown to be wrong.
+     */
+    private static Optional<String> imageOfAnotherVersion(Situation situation) {
+        EnsembleSpec spec = situation.desired().spec();
+        ImageTag tag = ImageTag.of(spec.image());
+        if (!tag.contradicts(spec.version())) {
+            return Optional.empty();
+        }
+        Map<Boolean, List<Member>> byImage = situation.observed().members().stream()
+                .filter(member -> member.instance().flatMap(Instance::image).isPresent())
+                .collect(Collectors.partitioningBy(
+                        member -> hasImage(member.instance().orElseThrow(), spec.image())));
+        boolean tagIsWrong = byImage.get(true).stream()
+                .flatMap(member -> member.server().serving().stream())
+                .anyMatch(serving -> runs(serving, spec.version()));
+        // While there is no pod, as during a restore, the pod template tells which image the servers had.
+        boolean changesImage = situation.observed().instances().isEmpty()
+                ? !situation.isReleased() && !isImageOfTemplate(situation)
+                : !byImage.get(false).isEmpty();
+        return !changesImage || tagIsWrong
+                ? Optional.empty()
+                : Optional.of("spec.image has the tag " + tag.text() + ", and spec.version is " + spec.version()
+                        + ". The rules for upgrades go by spec.version, so no server is restarted with this image: set"
+                        + " spec.version to the ZooKeeper version of the image, or choose an image of " + spec.version()
+                        + ". If the tag is not a ZooKeeper version, name the image by its digest alone");
+    }
+
+    private static boolean isImageOfTemplate(Situation situation) {
+        String aspect = RestartReason.IMAGE_CHANGED.aspect();
+        Revisions revisions = situation.observed().revisions();
+        return revisions
+                .target()
+                .map(target -> target.aspects().get(aspect))
+                .equals(revisions.wanted().map(wanted -> wanted.aspects().get(aspect)));
+    }
+
+    /** The registry does not matter, and admission may have replaced the tag by a digest when the pod was created. */
+    private static boolean hasImage(Instance instance, String image) {
+        return instance.image().map(ImageTag::of).equals(Optional.of(ImageTag.of(image)))
+                || CanonicalJson.digest(image).equals(instance.aspects().get(RestartReason.IMAGE_CHANGED.aspect()));
+    }
+
+    /**
+     * While some server has never run the newer version, a revert brings the
+     * ensemble back; after that, the older version may be unable to read what the newer one has written.
+     */
+    private static Optional<String> downgrade(Situation situation) {
+        String wanted = situation.desired().spec().version();
+        List<String> serving =
+                situation.serving().stream().map(Server.Serving::version).toList();
+        // A downgrade that is pushed during an outage must not be applied either.
+        List<String> running = serving.isEmpty()
+                ? Stream.ofNullable(situation.observed().status().memory().version())
+                        .toList()
+                : serving;
+        boolean isDowngrade = !running.isEmpty() && running.stream().allMatch(version -> isOlderMinor(wanted, version));
+        return isDowngrade && !situation.desired().spec().allow().downgrade()
+                ? Optional.of((serving.isEmpty() ? "every server ran " : "every server runs ") + running.get(0)
+                        + ", and the spec asks for " + wanted
+                        + ". ZooKeeper does not promise that an older minor version reads what a newer one wrote: set"
+                        + " spec.version back, or spec.allow.downgrade to true after a backup")
+                : Optional.empty();
+    }
+
+    /** Members that run the wanted version; not learners, which may be created at it before any member is upgraded. */
+    public static Stream<Member> upgraded(Situation situation, String wanted) {
+        return situation.counted().stream()
+                .filter(member -> situation.members().has(member.id()))
+                .filter(member -> member.server()
+                        .serving()
+                        .filter(serving -> runs(serving, wanted))
+                        .isPresent());
+    }
+
+    public static boolean runs(Server.Serving serving, String version) {
+        return EffectiveState.numbers(version)
+                .filter(numbers -> numbers.equals(serving.version()))
+                .isPresent();
+    }
+
+    /** Whether a version is of an older minor version than another one, whose data it may be unable to read. */
+    public static boolean isOlderMinor(String version, String other) {
+        return minor(version) < minor(other);
+    }
+
+    public static int minor(String version) {
+        Matcher minor = MINOR.matcher(version);
+        return minor.find() ? Integer.parseInt(minor.group(1)) * 1000 + Integer.parseInt(minor.group(2)) : 0;
+    }
+}

@@ -1,0 +1,25 @@
+package dev.ensembled.reconciler.rollout.situation;
+
+import dev.ensembled.reconciler.spec.model.Requests;
+import java.util.List;
+
+/** The kubectl commands that messages suggest for giving members new volumes. */
+public final class VolumeCommands {
+    private VolumeCommands() {}
+
+    /** Returns the command after which these pods come back with new PVCs. */
+    public static String delete(Situation situation, List<String> claims, List<String> pods) {
+        String delete = "kubectl -n " + situation.desired().id().namespace() + " delete ";
+        return delete + "pvc " + String.join(" ", claims) + " --wait=false && " + delete + "pod "
+                + String.join(" ", pods);
+    }
+
+    /** Like {@link #delete}, but first sets the reclaim policy of the old volumes to Retain. */
+    public static String retainAndDelete(Situation situation, List<String> claims, List<String> pods) {
+        return "kubectl patch pv --field-manager=" + Requests.FIELD_MANAGER + " $(kubectl -n "
+                + situation.desired().id().namespace() + " get pvc "
+                + String.join(" ", claims)
+                + " --no-headers -o custom-columns=:spec.volumeName) -p '{\"spec\":{\"persistentVolumeReclaimPolicy\":\"Retain\"}}' && "
+                + delete(situation, claims, pods);
+    }
+}

@@ -1,0 +1,147 @@
+package dev.ensembled.reconciler.rollout.change;
+
+import static dev.ensembled.reconciler.rollout.RolloutTest.decide;
+import static dev.ensembled.reconciler.rollout.RolloutTest.stepOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.type;
+
+import dev.ensembled.reconciler.Scene;
+import dev.ensembled.reconciler.observed.Membership;
+import dev.ensembled.reconciler.rollout.decision.Decision.Refused;
+import dev.ensembled.reconciler.rollout.decision.Decision.Stalled;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
+import dev.ensembled.reconciler.rollout.decision.Step;
+import dev.ensembled.reconciler.rollout.situation.Situation;
+import dev.ensembled.reconciler.spec.model.AdoptSpec;
+import dev.ensembled.reconciler.spec.model.AdoptSpec.Directory;
+import dev.ensembled.reconciler.spec.model.Requests;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A spec with the layout of an existing ensemble. */
+class AdoptionTest {
+    private static final AdoptSpec LAYOUT = new AdoptSpec(
+            3,
+            0,
+            null,
+            null,
+            Map.of("app", "zk"),
+            "zk-hs",
+            "zk-cs",
+            null,
+            null,
+            new Directory("datadir", "data"),
+            null);
+
+    private static Scene adopting(Scene scene) {
+        return scene.spec(spec -> spec.adopt(LAYOUT));
+    }
+
+    @Test
+    void noEnsembleIsCreatedFromTheLayoutOfAnotherOne() {
+        assertThat(decide(adopting(Scene.of(3).unborn())))
+                .asInstanceOf(type(Refused.class))
+                .extracting(Refused::reason)
+                .asString()
+                .contains("describes an existing StatefulSet", "correct the name or the namespace");
+    }
+
+    @Test
+    void existingEnsembleIsRolledOut() {
+        assertThat(stepOf(adopting(Scene.of(3).wanting("new")))).isInstanceOf(MemberStep.Restart.class);
+    }
+
+    /** The servers of the former owner accept no reconfiguration, and the push asks for one. */
+    @ParameterizedTest
+    @CsvSource({"3, 0, true", "5, 0, false", "3, 1, false", "1, 0, false", "2, 1, false"})
+    void serversAreRestartedBeforeTheMembershipChanges(int voters, int observers, boolean handOff) {
+        Scene scene = adopted(3).specAsksFor(voters, observers).spec(spec -> spec.handOffLeader(handOff));
+
+        assertThat(roll(scene, 3)).containsExactly("restart member 2", "restart member 3", "restart member 1 (leader)");
+    }
+
+    /** Such a server does not know the super user, with whose password the AdminServer takes a snapshot before an upgrade. */
+    @Test
+    void serversOfTheFormerOwnerAreNotAskedForASnapshot() {
+        Scene scene = adopted(3).spec(spec -> spec.version("3.9.9").config(Map.of("admin.enableServer", "true")));
+
+        assertThat(roll(scene, 1)).containsExactly("restart member 2");
+    }
+
+    /** A follower of the former owner would ignore a change of the membership, and later elect a leader by the former one. */
+    @ParameterizedTest
+    @CsvSource({"1, 0", "5, 0", "2, 1"})
+    void serversAreRestartedFirstAlsoIfOneThatIsRestartedLeads(int voters, int observers) {
+        Scene scene = adopted(3).specAsksFor(voters, observers);
+        roll(scene, 1);
+        scene.ledBy(2);
+
+        assertThat(Situation.of(scene.desired(), scene.observed(), Scene.NOW).replicas())
+                .isEqualTo(3);
+        assertThat(roll(scene, 2)).containsExactly("restart member 1", "restart member 3");
+    }
+
+    @Test
+    void noServerJoinsWhileTheFormerOwnersServerLeads() {
+        Scene scene = adopted(1).specAsksFor(3, 0);
+
+        assertThat(Situation.of(scene.desired(), scene.observed(), Scene.NOW).replicas())
+                .isEqualTo(1);
+
+        assertThat(roll(scene, 1)).containsExactly("restart member 1 (leader)");
+        assertThat(Situation.of(scene.desired(), scene.observed(), Scene.NOW).replicas())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void membersWithoutWhichNoQuorumIsPossibleAreRestartedAfterAnApproval() {
+        // Given the manifests of the ClickHouse operator, whose first server has ten of twelve votes and always leads
+        Map<Integer, Integer> group = Map.of(1, 1, 2, 1, 3, 1);
+        Scene scene = adopted(3).committed(new Membership(0, Set.of(1, 2, 3), Set.of(), group, Map.of(1, 10)));
+
+        assertThat(roll(scene, 2)).containsExactly("restart member 2", "restart member 3");
+        assertThat(decide(scene)).isInstanceOfSatisfying(Stalled.class, stalled -> assertThat(stalled.reason())
+                .contains("interrupts the ensemble", "ensembled.dev/approve=7:1"));
+
+        scene.requests(Requests.NONE.with(Requests.APPROVE, "7:1"));
+        assertThat(roll(scene, 1)).containsExactly("restart member 1 (leader)");
+        assertThat(stepOf(scene).describe()).isEqualTo("change how votes are counted");
+    }
+
+    @Test
+    void twoVotersAreRestartedAfterAnApproval() {
+        Scene scene = adopted(2).specAsksFor(3, 0);
+
+        assertThat(decide(scene)).isInstanceOf(Stalled.class);
+
+        scene.requests(Requests.NONE.with(Requests.APPROVE, "7"));
+        assertThat(roll(scene, 1)).containsExactly("restart member 2");
+        // ZooKeeper elects the highest id, if the data is the same
+        scene.ledBy(2);
+        assertThat(roll(scene, 1)).containsExactly("restart member 1");
+    }
+
+    private static Scene adopted(int voters) {
+        Scene scene = adopting(Scene.of(voters));
+        IntStream.rangeClosed(1, voters).forEach(id -> scene.member(id).revision(Scene.FORMER));
+        return scene;
+    }
+
+    /** Takes this many steps; each restarted server is back at once. */
+    private static List<String> roll(Scene scene, int count) {
+        return IntStream.range(0, count)
+                .mapToObj(number -> {
+                    Step step = stepOf(scene);
+                    if (step instanceof MemberStep.Restart restart) {
+                        scene.member(restart.member()).revision("old");
+                    }
+                    return step.describe();
+                })
+                .toList();
+    }
+}

@@ -1,0 +1,74 @@
+package dev.ensembled.reconciler.rollout.membership;
+
+import static dev.ensembled.reconciler.rollout.RolloutTest.decide;
+import static dev.ensembled.reconciler.rollout.RolloutTest.stepOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.type;
+
+import dev.ensembled.reconciler.Scene;
+import dev.ensembled.reconciler.observed.Membership;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
+import dev.ensembled.reconciler.rollout.decision.MembershipChange;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** The client port without TLS, which is closed and opened by a reconfiguration. */
+class PlainPortTest {
+    private static final Membership OPEN = Membership.ofMajority(7, Set.of(1, 2, 3), Set.of());
+    private static final Membership CLOSED = OPEN.withTlsOnly(Set.of(1, 2, 3));
+
+    @Test
+    void portIsClosedAfterAllRestarts() {
+        Scene required = Scene.of(3).spec(spec -> spec.clientTls(true)).committed(OPEN);
+
+        assertThat(stepOf(required))
+                .asInstanceOf(type(EnsembleStep.Reconfigure.class))
+                .satisfies(step -> {
+                    assertThat(step.change()).isEqualTo(MembershipChange.CLOSE_PLAIN_PORT);
+                    assertThat(step.to().tlsOnly()).containsExactlyInAnyOrder(1, 2, 3);
+                    assertThat(step.affectedMember()).isEmpty();
+                });
+        assertThat(stepOf(required.wanting("new"))).isInstanceOf(MemberStep.Restart.class);
+    }
+
+    @Test
+    void portStaysClosedWhileItIsRequired() {
+        assertThat(decide(Scene.of(3).spec(spec -> spec.clientTls(true)).committed(CLOSED))
+                        .isDone())
+                .isTrue();
+    }
+
+    @Test
+    void portIsOpenedBeforeAnyRestart() {
+        Scene optional = Scene.of(3)
+                .spec(spec -> spec.clientTls(false))
+                .committed(CLOSED)
+                .wanting("new");
+
+        assertThat(stepOf(optional))
+                .asInstanceOf(type(EnsembleStep.Reconfigure.class))
+                .satisfies(step -> {
+                    assertThat(step.change()).isEqualTo(MembershipChange.OPEN_PLAIN_PORT);
+                    assertThat(step.to().tlsOnly()).isEmpty();
+                });
+    }
+
+    @Test
+    void portWithTlsCannotBeRemovedWhileItIsTheOnlyOne() {
+        assertThat(decide(Scene.of(3).committed(CLOSED)))
+                .asInstanceOf(type(Decision.Refused.class))
+                .satisfies(refused ->
+                        assertThat(refused.reason()).contains("first set spec.tls.client.required to false"));
+    }
+
+    @Test
+    void newMemberAcceptsTheClientsThatTheOthersAccept() {
+        assertThat(CLOSED.with(4, true).tlsOnly()).containsExactlyInAnyOrder(1, 2, 3, 4);
+        assertThat(OPEN.with(4, true).tlsOnly()).isEmpty();
+        assertThat(CLOSED.without(3).with(3, false).tlsOnly()).containsExactlyInAnyOrder(1, 2, 3);
+        // While the port is open at some servers, clients without TLS may connect to the new one, too
+        assertThat(OPEN.withTlsOnly(Set.of(1)).with(4, true).tlsOnly()).containsExactly(1);
+    }
+}

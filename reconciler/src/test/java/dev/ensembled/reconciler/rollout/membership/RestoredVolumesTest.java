@@ -1,0 +1,69 @@
+package dev.ensembled.reconciler.rollout.membership;
+
+import static dev.ensembled.reconciler.rollout.RolloutTest.decide;
+import static dev.ensembled.reconciler.rollout.RolloutTest.stepOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.type;
+
+import dev.ensembled.reconciler.Scene;
+import dev.ensembled.reconciler.observed.Instance.Disk;
+import dev.ensembled.reconciler.observed.Instance.StartPermit;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import dev.ensembled.reconciler.spec.model.Requests;
+import org.junit.jupiter.api.Test;
+
+/** Volumes that a person restored from a backup of another ensemble. */
+class RestoredVolumesTest {
+    private static final Requests RESTORED = Requests.NONE.with(Requests.RESTORED_FROM, "former/kafka");
+
+    private static Scene restored(Disk third) {
+        return Scene.of(3)
+                .reported(EnsembleStatus.empty())
+                .member(1)
+                .refusing(Disk.FOREIGN)
+                .crashed()
+                .member(2)
+                .refusing(Disk.FOREIGN)
+                .crashed()
+                .member(3)
+                .refusing(third)
+                .crashed()
+                .scene();
+    }
+
+    @Test
+    void dataIsNotTakenUnlessAPersonSaysSo() {
+        assertThat(decide(restored(Disk.FOREIGN)))
+                .asInstanceOf(type(Decision.Stalled.class))
+                .satisfies(stalled -> {
+                    assertThat(stalled.gate()).isEqualTo(Gate.DATA_LOST);
+                    assertThat(stalled.reason()).contains("ensembled.dev/restored-from=NAMESPACE/NAME");
+                });
+    }
+
+    @Test
+    void serversWithRestoredDataFormTheEnsemble() {
+        assertThat(stepOf(restored(Disk.BLANK).requests(RESTORED)))
+                .asInstanceOf(type(MemberStep.PermitStart.class))
+                .satisfies(step -> {
+                    assertThat(step.permit()).isEqualTo(StartPermit.RESTORE);
+                    assertThat(step.membership().voters()).containsExactlyInAnyOrder(1, 2);
+                });
+    }
+
+    @Test
+    void ensembleThatHasServedKeepsItsOwnData() {
+        Scene served = Scene.of(3)
+                .member(2)
+                .refusing(Disk.FOREIGN)
+                .member(3)
+                .refusing(Disk.FOREIGN)
+                .scene()
+                .requests(RESTORED);
+
+        assertThat(decide(served)).isNotInstanceOf(Decision.Act.class);
+    }
+}

@@ -1,0 +1,56 @@
+package dev.ensembled.reconciler.rollout.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ensembled.reconciler.Scene;
+import dev.ensembled.reconciler.observed.Instance;
+import dev.ensembled.reconciler.observed.Instance.StartPermit;
+import dev.ensembled.reconciler.observed.Server.Role;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Which start permits are removed from their pods. */
+class SpentPermitsTest {
+    private static List<String> spent(Scene scene) {
+        return StartPermits.spent(scene.observed()).stream().map(Instance::name).toList();
+    }
+
+    @Test
+    void permitIsSpentWhenItsServerServesAsAMember() {
+        assertThat(spent(Scene.of(3))).isEmpty();
+        assertThat(spent(Scene.of(3).member(2).admitted(StartPermit.BOOTSTRAP).scene()))
+                .containsExactly("kafka-1");
+    }
+
+    @Test
+    void permitStaysUntilItsServerHasStarted() {
+        assertThat(spent(Scene.of(3)
+                        .member(2)
+                        .starting()
+                        .admitted(StartPermit.BOOTSTRAP)
+                        .scene()))
+                .isEmpty();
+    }
+
+    @Test
+    void learnerKeepsItsPermitUntilItHasSeenThatItIsAMember() {
+        assertThat(spent(Scene.of(3)
+                        .place(4)
+                        .serving(Role.FOLLOWER)
+                        .admitted(StartPermit.JOIN)
+                        .scene()))
+                .isEmpty();
+        assertThat(spent(Scene.of(3)
+                        .member(3)
+                        .configVersion(0)
+                        .admitted(StartPermit.JOIN)
+                        .scene()))
+                .isEmpty();
+    }
+
+    @Test
+    void copiedPermitIsRemovedBeforeItsPodStarts() {
+        assertThat(spent(Scene.of(3).member(2).starting().withCopiedPermit().scene()))
+                .containsExactly("kafka-1");
+    }
+}

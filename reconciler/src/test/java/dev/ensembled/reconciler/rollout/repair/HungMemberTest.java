@@ -1,0 +1,164 @@
+package dev.ensembled.reconciler.rollout.repair;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ensembled.reconciler.Scene;
+import dev.ensembled.reconciler.plan.RestartReason;
+import dev.ensembled.reconciler.report.EnsembleEvent;
+import dev.ensembled.reconciler.report.Events;
+import dev.ensembled.reconciler.rollout.ClosedGate;
+import dev.ensembled.reconciler.rollout.Rollout;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.Memory;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** When a server that does not answer is restarted, and what the status says until then. */
+public class HungMemberTest {
+    private static final Instant A_MINUTE_AGO = Scene.NOW.minusSeconds(60);
+    private static final Instant TOO_LONG_AGO = Scene.NOW.minus(Scene.PROGRESS_DEADLINE);
+    private static final String COMMAND = ": kubectl -n streaming delete pod kafka-1";
+
+    public static List<ClosedGate> messages() {
+        return List.of(
+                ClosedGate.of("A server hangs", hung(A_MINUTE_AGO)),
+                ClosedGate.of("A server hangs in a pause", hung(TOO_LONG_AGO).paused()),
+                ClosedGate.of("The only voter hangs", onlyVoter()),
+                ClosedGate.of("The first server on a new revision hangs", canary()),
+                ClosedGate.of("The leader counts a server that answers nobody", counted()),
+                ClosedGate.of("A server has answered nobody since its start", loading()));
+    }
+
+    private static Scene hung(Instant since) {
+        return Scene.of(3).member(2).unresponsiveSince(since).scene();
+    }
+
+    private static Scene onlyVoter() {
+        return Scene.of(1).member(1).unresponsiveSince(TOO_LONG_AGO).scene();
+    }
+
+    private static Scene canary() {
+        return Scene.of(3)
+                .wanting("new")
+                .member(1)
+                .revision("tested")
+                .member(3)
+                .revision("tested")
+                .member(2)
+                .revision("new")
+                .unresponsiveSince(TOO_LONG_AGO)
+                .scene()
+                .memory(Memory.NOTHING.sanityTestedAt("tested"));
+    }
+
+    private static Scene counted() {
+        return hung(TOO_LONG_AGO).leaderSeesFollowersInSync(2);
+    }
+
+    private static Scene loading() {
+        return hung(TOO_LONG_AGO).member(2).startedAt(TOO_LONG_AGO).scene();
+    }
+
+    private static Decision decide(Scene scene) {
+        return Rollout.next(scene.desired(), scene.observed(), Scene.NOW);
+    }
+
+    private static void assertRestarted(Scene scene) {
+        assertThat(decide(scene).act().map(Decision.Act::step).orElse(null))
+                .isInstanceOfSatisfying(MemberStep.Replace.class, step -> {
+                    assertThat(step.member()).isEqualTo(2);
+                    assertThat(step.reasons()).containsExactly(RestartReason.HUNG);
+                });
+    }
+
+    private static void assertStalls(Scene scene, Gate gate, String why) {
+        assertThat(decide(scene)).isInstanceOfSatisfying(Decision.Stalled.class, stalled -> {
+            assertThat(stalled.gate()).isEqualTo(gate);
+            assertThat(stalled.reason()).contains(why);
+        });
+    }
+
+    @Test
+    void hangIsNamedLongBeforeTheDeadlineWithTheTimeAndTheCommand() {
+        Scene scene = hung(A_MINUTE_AGO);
+        Instant due = A_MINUTE_AGO.plus(Scene.PROGRESS_DEADLINE);
+
+        assertThat(decide(scene)).isInstanceOfSatisfying(Decision.Wait.class, wait -> {
+            assertThat(wait.gate()).isEqualTo(Gate.MEMBER_HUNG);
+            assertThat(wait.until()).contains(due);
+            assertThat(wait.reason())
+                    .contains("member 2 is hung", "restarts it at " + due)
+                    .doesNotContain("NetworkPolicy")
+                    .endsWith(COMMAND);
+        });
+        assertThat(Events.ofDecision(scene.observed().status(), decide(scene)))
+                .singleElement()
+                .matches(EnsembleEvent::warning);
+    }
+
+    @Test
+    void restartIsAnnouncedAlthoughASecondOfFiveVotersHangs() {
+        Scene scene = Scene.of(5)
+                .member(2)
+                .unresponsiveSince(A_MINUTE_AGO)
+                .member(4)
+                .unresponsiveSince(A_MINUTE_AGO)
+                .scene();
+
+        assertThat(decide(scene).reason()).contains("ensembled restarts it at");
+    }
+
+    @Test
+    void hungServerIsRestartedAtItsDeadlineWhetherOrNotItIsOutdated() {
+        assertRestarted(hung(TOO_LONG_AGO));
+        assertRestarted(hung(TOO_LONG_AGO).wanting("new"));
+        assertThat(decide(hung(A_MINUTE_AGO).wanting("new")).act()).isEmpty();
+    }
+
+    @Test
+    void serverThatTheLeaderHasOnlyJustDroppedIsNotRestarted() {
+        Scene scene = hung(TOO_LONG_AGO).member(2).inDoubtUntil(Scene.NOW).scene();
+
+        assertThat(decide(scene)).isInstanceOfSatisfying(Decision.Wait.class, wait -> assertThat(wait.until())
+                .contains(Scene.NOW.plus(Evidence.AGREED_FOR)));
+    }
+
+    @Test
+    void serverThatMayServeSyncOrLoadItsDataIsNotRestarted() {
+        assertStalls(counted(), Gate.UNKNOWN_MEMBER, "counts one more server in sync");
+        assertStalls(counted().wanting("new"), Gate.UNKNOWN_MEMBER, "counts one more server in sync");
+        assertStalls(hung(TOO_LONG_AGO).member(1).feeding(1, 0).scene(), Gate.UNKNOWN_MEMBER, "is syncing a server");
+        assertStalls(loading(), Gate.UNKNOWN_MEMBER, "loading its data");
+        assertStalls(onlyVoter(), Gate.MEMBER_HUNG, "no quorum of other members");
+    }
+
+    @Test
+    void serverAtItsConnectionLimitOrOnALostNodeIsNotHung() {
+        assertStalls(hung(TOO_LONG_AGO).member(2).turnedAway().scene(), Gate.UNKNOWN_MEMBER, "cannot be read");
+        assertStalls(hung(TOO_LONG_AGO).member(2).lostFromSight().scene(), Gate.UNKNOWN_MEMBER, "node-2");
+    }
+
+    @Test
+    void firstServerOnANewRevisionStaysUntilTheRevert() {
+        assertStalls(canary(), Gate.MEMBER_HUNG, "a revert or a fix replaces it");
+        assertRestarted(canary().wanting("tested"));
+        assertRestarted(canary().member(3).revision("new").scene());
+    }
+
+    @Test
+    void hungServerGetsNoRevisionOnWhichAnotherMemberHasFailed() {
+        Scene scene = Scene.of(5)
+                .wanting("new")
+                .member(3)
+                .revision("new")
+                .crashed()
+                .member(2)
+                .unresponsiveSince(TOO_LONG_AGO)
+                .scene();
+
+        assertStalls(scene, Gate.MEMBER_HUNG, "member 3 is not back at the desired revision");
+    }
+}

@@ -1,0 +1,164 @@
+package dev.ensembled.reconciler.rollout.repair;
+
+import static dev.ensembled.reconciler.rollout.RolloutTest.decide;
+import static dev.ensembled.reconciler.rollout.RolloutTest.stepOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ensembled.reconciler.Scene;
+import dev.ensembled.reconciler.observed.Instance.Problem;
+import dev.ensembled.reconciler.observed.Topology;
+import dev.ensembled.reconciler.observed.Topology.LostNode;
+import dev.ensembled.reconciler.observed.Volume;
+import dev.ensembled.reconciler.report.StatusReport;
+import dev.ensembled.reconciler.rollout.decision.Decision;
+import dev.ensembled.reconciler.rollout.decision.Gate;
+import dev.ensembled.reconciler.rollout.decision.MemberStep;
+import dev.ensembled.reconciler.spec.model.Backup;
+import dev.ensembled.reconciler.spec.model.BackupStatus;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.MemberStatus;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.Memory;
+import dev.ensembled.reconciler.spec.model.Recovery;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** A member whose local volume was on a node that is deleted. */
+public class LostVolumesTest {
+    private static final long SIZE = 10L << 30;
+
+    public static Topology lostSince(Instant since) {
+        return new Topology(List.of(), Map.of(), Map.of("data-kafka-1", new LostNode("node-2", since)));
+    }
+
+    /** The node of member 2 has been gone for long. */
+    public static Scene stranded(int voters) {
+        return Scene.of(voters)
+                .ledBy(1)
+                .spec(spec -> spec.storageSize("10Gi"))
+                .member(2)
+                .pending(Problem.UNSCHEDULABLE, "Unschedulable")
+                .saying("0/2 nodes are available: 2 node(s) didn't match PersistentVolume's node affinity")
+                .scene()
+                .volume(Volume.of("data-kafka-1", "data", 2, SIZE, SIZE))
+                .topology(lostSince(Scene.LONG_AGO));
+    }
+
+    /** The node of member 2 cannot mount its volume. */
+    public static Scene unmounted() {
+        return stranded(3)
+                .topology(Topology.UNKNOWN)
+                .member(2)
+                .pending(Problem.DATA_VOLUME, "FailedMount")
+                .saying(
+                        "MountVolume.NewMounter initialization failed for volume \"pvc-2\" : path \"/mnt/pvc-2\" does not exist")
+                .on("node-2", "")
+                .scene()
+                .testedOnOld();
+    }
+
+    /** Only member 3 runs, and there is a backup. */
+    public static Scene twoNodesGone() {
+        BackupStatus backups = new BackupStatus(
+                List.of(new Backup("2026-01-01T03:00:00Z", "0x100000007", 12L, 1L, 1L, "3.9.5", null)),
+                null,
+                null,
+                null);
+        Scene scene = stranded(3)
+                .ledByNobody()
+                .member(1)
+                .pending(Problem.UNSCHEDULABLE, "Unschedulable")
+                .saying("0/1 nodes are available: 1 node(s) didn't match PersistentVolume's node affinity")
+                .scene()
+                .volume(Volume.of("data-kafka-0", "data", 1, SIZE, SIZE))
+                .topology(new Topology(
+                        List.of(),
+                        Map.of(),
+                        Map.of(
+                                "data-kafka-0",
+                                new LostNode("node-1", Scene.NOW),
+                                "data-kafka-1",
+                                new LostNode("node-2", Scene.NOW))))
+                .backups(backups);
+        return scene.reported(report(scene));
+    }
+
+    private static EnsembleStatus report(Scene scene) {
+        return StatusReport.of(
+                scene.observed().status(),
+                scene.desired(),
+                scene.observed(),
+                decide(scene),
+                Optional.empty(),
+                Scene.NOW);
+    }
+
+    @Test
+    void memberStaysStrandedWhileAnotherWaitsForItsNewVolume() {
+        Scene scene = stranded(3)
+                .ledByNobody()
+                .member(1)
+                .pending(Problem.UNSCHEDULABLE, "Unschedulable")
+                .scene()
+                .volume(Volume.of("data-kafka-0", "data", 1, SIZE, 0));
+
+        assertThat(report(scene).members()).extracting(MemberStatus::role).startsWith("pending", "stranded");
+    }
+
+    @Test
+    void sourceOfARecoveryKeepsItsClaims() {
+        Scene scene = stranded(3).places(0).memory(Memory.NOTHING.restoring(new Recovery(2, null)));
+        List.of(1, 2, 3).forEach(id -> scene.member(id).withoutInstance());
+
+        assertThat(decide(scene).reason())
+                .contains("The recovery reads member 2")
+                .doesNotContain("kubectl");
+    }
+
+    @Test
+    void statusMarksMembersAsStrandedOnlyWithoutAQuorumOfData() {
+        assertThat(report(twoNodesGone()).members())
+                .extracting(MemberStatus::role)
+                .startsWith("stranded", "stranded");
+        assertThat(report(stranded(3)).members()).extracting(MemberStatus::role).doesNotContain("stranded");
+    }
+
+    public static Scene rolling(int voters) {
+        return stranded(voters).spec(spec -> spec.replacedBy(null));
+    }
+
+    @Test
+    void volumesAreReplacedOnlyIfTheSpecAllowsIt() {
+        assertThat(stepOf(rolling(3)).describe())
+                .isEqualTo("replace the volumes of member 2, whose node node-2 is gone");
+        assertThat(decide(stranded(3)).closedGate()).contains(Gate.MEMBER_UNSCHEDULABLE);
+    }
+
+    @Test
+    void deadlineCountsFromTheDeletionOfTheNode() {
+        Instant deleted = Scene.NOW.minus(Scene.PROGRESS_DEADLINE);
+
+        assertThat(decide(rolling(3).topology(lostSince(deleted))).act()).isPresent();
+        Decision early = decide(rolling(3).topology(lostSince(deleted.plusSeconds(1))));
+        assertThat(early.act()).isEmpty();
+        assertThat(early.isStalled()).isFalse();
+    }
+
+    @Test
+    void volumesStayWhileTheOthersAreNoQuorumOrCannotBeRead() {
+        assertThat(decide(rolling(3).member(3).crashed().scene()).act()).isEmpty();
+        assertThat(decide(rolling(5).member(3).unknown().scene()).act()).isEmpty();
+        assertThat(decide(rolling(2)).act()).isEmpty();
+    }
+
+    @Test
+    void memberKeepsNoHalfOfItsData() {
+        MemberStep.Rebuild step =
+                (MemberStep.Rebuild) stepOf(rolling(3).volume(Volume.of("datalog-kafka-1", "datalog", 2, SIZE, SIZE)));
+
+        assertThat(step.lost()).containsExactly("data-kafka-1");
+        assertThat(step.intact()).containsExactly("datalog-kafka-1");
+    }
+}
