@@ -1,5 +1,4 @@
 /**
- * What a user asks for: the resource, its form in a file, and its validation. Imports no other package of the
- * reconciler.
+ * The user's input: the custom resource, its YAML form, and its validation. Imports no other package of the reconciler.
  */
 package dev.ensembled.reconciler.spec;

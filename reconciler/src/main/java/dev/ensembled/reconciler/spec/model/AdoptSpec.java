@@ -15,20 +15,20 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * How another owner laid out the ensemble that ensembled adopts. Clients, volumes and other objects depend on it, so it stays like this.
- * The StatefulSet has the name of the resource.
+ * The layout of an existing ensemble that ensembled adopts. The layout is immutable, because clients, volumes and other
+ * objects depend on it. The StatefulSet has the same name as the resource.
  *
- * @param voters how many voters its servers were configured with, the ids from the first one on
- * @param observers how many observers, the next ids
+ * @param voters the number of voters at adoption; their ids start at {@code firstId}
+ * @param observers the number of observers at adoption; their ids follow the voters' ids
  * @param firstId the id of the server in the pod with ordinal 0
- * @param ports of the servers
+ * @param ports the servers' ports
  * @param selector the labels by which the StatefulSet and its Services select the pods
  * @param headlessService the Service that gives each server its host name
  * @param clientService the Service that clients use
- * @param budget the PodDisruptionBudget; absent if there is none
- * @param votes the lines of the configuration by which votes were counted; absent for a plain majority
- * @param data where the snapshots are
- * @param log where the transaction log is; absent if it is in the directory of the snapshots
+ * @param budget the name of the PodDisruptionBudget; null if there is none
+ * @param votes the {@code group.N} and {@code weight.N} lines at adoption; null for a simple majority quorum
+ * @param data the snapshot directory
+ * @param log the transaction log directory; null if the log shares the snapshot directory
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -78,7 +78,7 @@ public record AdoptSpec(
         votes = votes == null || votes.isEmpty() ? null : List.copyOf(votes);
     }
 
-    /** The ports at which a server listens. */
+    /** The ports on which a server listens. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     @ValidationRule(
             value = "self.client != self.quorum && self.client != self.election && self.quorum != self.election"
@@ -104,7 +104,7 @@ public record AdoptSpec(
         }
     }
 
-    /** A directory on the volumes of the servers. */
+    /** A directory on each server's volume. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Directory(

@@ -7,15 +7,16 @@ import io.fabric8.generator.annotation.Required;
 import java.time.Instant;
 
 /**
- * A backup from which a server has started, so that it can be restored.
+ * A backup that was verified by starting a server from it.
  *
- * @param time when it began, in whole seconds, by which people name it: it has everything that was acknowledged before
- * @param zxid of the last transaction in it, in hexadecimal
- * @param seconds from its beginning until it was in its destination
- * @param version of ZooKeeper that wrote it
- * @param upgrade the version before whose upgrade it was made; null if it was made for another reason
- * @param rollback the time of the backup to which the ensemble was about to be rolled back; null if it was made for another reason
- * @param stop the generation of the spec that was about to stop the ensemble; null if it was made for another reason
+ * @param time the start time in whole seconds, which is also the backup's name. The backup contains every write that
+ *     was acknowledged before this time
+ * @param zxid the last transaction in the backup, in hexadecimal
+ * @param seconds the time from the start until the backup was stored in its destination
+ * @param version the ZooKeeper version that wrote the backup
+ * @param upgrade for a backup taken before an upgrade, the target version; otherwise null
+ * @param rollback for a backup taken before a rollback, the time of the target backup; otherwise null
+ * @param stop for a backup taken before a stop, the generation that requested the stop; otherwise null
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)

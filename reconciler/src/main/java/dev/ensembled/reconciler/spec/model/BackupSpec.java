@@ -13,11 +13,11 @@ import java.time.ZoneId;
 import java.util.Objects;
 
 /**
- * When the data of an ensemble is backed up, and which backups are kept.
+ * The backup schedule and retention of an ensemble.
  *
- * @param cron when a backup begins, in the five fields of a crontab
- * @param timeZone the time zone of the cron expression, by its IANA name
- * @param destination the name that the installation gives to the place of the backups
+ * @param cron the schedule, as a five-field cron expression
+ * @param timeZone the IANA time zone of the schedule
+ * @param destination the name of one of the installation's backup destinations
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @ValidationRule(
@@ -40,7 +40,7 @@ public record BackupSpec(
                 @Size(max = 63)
                 @Default("\"default\"")
                 String destination) {
-    /** The name of the destination unless a spec names another one. */
+    /** The destination that is used if the spec names none. */
     public static final String DEFAULT_DESTINATION = "default";
 
     /** A DNS label. */
@@ -54,7 +54,7 @@ public record BackupSpec(
     }
 
     /**
-     * Returns the first time of the schedule after another time.
+     * Returns the first scheduled time after the given instant.
      *
      * @throws IllegalArgumentException if the schedule is invalid
      */
@@ -63,11 +63,11 @@ public record BackupSpec(
     }
 
     /**
-     * Which backups are kept. A backup is deleted when none of these rules keeps it.
+     * The retention policy. A backup is deleted when none of these rules keeps it.
      *
-     * @param last the newest ones
-     * @param daily the newest one of each of the last days that have any
-     * @param weekly the newest one of each of the last weeks that have any
+     * @param last how many of the newest backups to keep
+     * @param daily for how many days to keep the day's newest backup; days without backups do not count
+     * @param weekly for how many weeks to keep the week's newest backup; weeks without backups do not count
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Keep(

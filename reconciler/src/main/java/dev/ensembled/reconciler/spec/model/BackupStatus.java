@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The backups of an ensemble, as far as they are known.
+ * The known backups of an ensemble.
  *
- * @param backups in the destination of the spec, the newest one last
- * @param running since when a backup is being made; null if none is
- * @param failed the last attempt, if it failed; null if it did not
- * @param handledRequest the last request for a backup that was handled
+ * @param backups the backups in the spec's destination, oldest first
+ * @param running the start time of the running backup; null if no backup is running
+ * @param failed the last attempt if it failed; otherwise null
+ * @param handledRequest the last backup request that was handled
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -31,10 +31,10 @@ public record BackupStatus(
     }
 
     /**
-     * An attempt that failed.
+     * A failed backup attempt.
      *
-     * @param time when it ended
-     * @param attempts how many have failed in a row
+     * @param time when the attempt failed
+     * @param attempts the number of consecutive failures
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -48,10 +48,10 @@ public record BackupStatus(
     }
 
     /**
-     * The backup that a person names.
+     * Finds a backup by the name that a user gave.
      *
-     * @param name {@value RestoreSpec#LATEST}, or a time, of which it is the newest backup until then
-     * @return empty if there is none, or the name is neither
+     * @param name {@value RestoreSpec#LATEST}, or a time, which selects the newest backup at or before that time
+     * @return empty if no backup matches or the name is malformed
      */
     public Optional<Backup> named(String name) {
         if (name.equals(RestoreSpec.LATEST)) {

@@ -12,12 +12,12 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads how people name a backup, in a spec or on the command line: every spelling of a time that has one meaning. */
+/** Parses a backup name from a spec or the command line. Accepts the common time formats if they are unambiguous. */
 public final class BackupTime {
     private static final String EXTENSION = "(?:\\.SNAPSHOT\\.GZ|\\.JSON)?";
     private static final Pattern IN_DIRECTORY = Pattern.compile(".*/([0-9]{8}T[0-9]{6}Z)" + EXTENSION);
 
-    /** ISO 8601 with or without separators, as the files of backups, Kubernetes, Go and {@code date} write it. */
+    /** ISO 8601 with or without separators, as written by backup file names, Kubernetes, Go and {@code date}. */
     private static final Pattern TIME = Pattern.compile("(?<year>[0-9]{4})[-/]?(?<month>[0-9]{2})[-/]?(?<day>[0-9]{2})"
             + "(?:(?:T| +)(?<hour>[0-9]{2}|[0-9](?=:)):?(?<minute>[0-9]{2})(?::?(?<second>[0-9]{2})(?:[.,][0-9]+)?)?"
             + " *(?:(?<utc>Z|UTC|GMT)|(?<offset>[-+][0-9]{2}(?::?[0-9]{2})?)(?: [A-Z]{3,5})?|(?<name>[A-Z]{3,5}))?)?"
@@ -28,37 +28,38 @@ public final class BackupTime {
     /**
      * Returns {@value RestoreSpec#LATEST}, or the time in UTC and whole seconds, such as {@code 2026-12-24T03:00:00Z}.
      *
-     * @throws IllegalArgumentException if the text has no meaning or several; the message continues the name of the field or option
+     * @throws IllegalArgumentException if the text is invalid or ambiguous; the message is phrased to follow the name
+     *     of the field or option
      */
-    public static String of(String written) {
-        String text = written.strip().toUpperCase(Locale.ROOT);
+    public static String of(String input) {
+        String text = input.strip().toUpperCase(Locale.ROOT);
         if (text.equalsIgnoreCase(RestoreSpec.LATEST)) {
             return RestoreSpec.LATEST;
         }
         Matcher file = IN_DIRECTORY.matcher(text);
         if (file.matches()) {
-            // The directories name an ensemble, which may be another one than that whose backup would be taken.
-            throw invalid(written, ": write " + file.group(1) + ", without the directories");
+            // The directories name an ensemble, which may differ from the ensemble whose backup would be restored.
+            throw invalid(input, ": write " + file.group(1) + ", without the directories");
         }
         Matcher time = TIME.matcher(text);
         try {
-            return (time.matches() ? instant(time, written) : ofHeader(written)).toString();
+            return (time.matches() ? instant(time, input) : parseHttpDate(input)).toString();
         } catch (DateTimeException e) {
-            throw invalid(written, time.matches() ? ": there is no such day or time" : "");
+            throw invalid(input, time.matches() ? ": there is no such day or time" : "");
         }
     }
 
-    /** As S3 reports when an object was written. */
-    private static Instant ofHeader(String written) {
-        return OffsetDateTime.parse(written.strip(), DateTimeFormatter.RFC_1123_DATE_TIME)
+    /** Parses the HTTP date format in which S3 reports an object's modification time. */
+    private static Instant parseHttpDate(String input) {
+        return OffsetDateTime.parse(input.strip(), DateTimeFormatter.RFC_1123_DATE_TIME)
                 .toInstant();
     }
 
-    private static Instant instant(Matcher time, String written) {
+    private static Instant instant(Matcher time, String input) {
         LocalDate day = LocalDate.of(number(time, "year"), number(time, "month"), number(time, "day"));
         if (time.group("hour") == null) {
             throw invalid(
-                    written,
+                    input,
                     ": the time and the time zone are missing. Write " + day
                             + "T23:59:59Z for the last backup of that day in UTC");
         }
@@ -69,7 +70,7 @@ public final class BackupTime {
         Instant inUtc = day.atTime(clock).toInstant(ZoneOffset.UTC);
         if (time.group("utc") == null) {
             throw invalid(
-                    written,
+                    input,
                     (time.group("name") == null
                                     ? ": the time zone is missing"
                                     : ": short names of time zones are ambiguous")
@@ -82,8 +83,8 @@ public final class BackupTime {
         return Integer.parseInt(Objects.requireNonNullElse(time.group(group), "0"));
     }
 
-    private static IllegalArgumentException invalid(String written, String cause) {
-        String shown = written.length() > 100 ? written.substring(0, 100) + "..." : written;
+    private static IllegalArgumentException invalid(String input, String cause) {
+        String shown = input.length() > 100 ? input.substring(0, 100) + "..." : input;
         return new IllegalArgumentException("must be " + RestoreSpec.BACKUP_FORM + ", not \"" + shown + "\"" + cause);
     }
 }

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 
-/** The connection strings of an ensemble. One is null if clients cannot connect in that way. */
+/** The connection strings of an ensemble. A string is null if clients cannot connect that way. */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Connection(
@@ -18,7 +18,7 @@ public record Connection(
         @JsonPropertyDescription("Host and TLS port of each server, comma-separated. Absent without client TLS.")
                 String tlsServers) {
 
-    /** Returns the strings that exist, by the names of their fields. */
+    /** Returns the non-null connection strings by field name. */
     public Map<String, String> strings() {
         Map<String, String> strings = new LinkedHashMap<>();
         strings.put("service", service);

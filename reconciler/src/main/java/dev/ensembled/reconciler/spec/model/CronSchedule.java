@@ -14,18 +14,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Times in the five fields of a crontab, in the local time of a time zone. Immutable.
+ * A five-field cron schedule, evaluated in the local time of a time zone. Immutable.
  *
- * <p>When the clock is put forward, a time that it skips occurs at the moment of the change. When it is put back, a
- * time that it shows twice occurs once, the first time.
+ * <p>If daylight saving time skips a scheduled time, the schedule fires at the moment of the clock change. If a
+ * scheduled time occurs twice, the schedule fires only the first time.
  */
 public final class CronSchedule {
     private static final CronParser PARSER = new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX));
     private static final String PARSER_PREFIX = "Failed to parse cron expression. ";
-    /** An arbitrary start: whether an expression has times at all does not depend on it. */
+    /** An arbitrary start time for checking that an expression ever fires. */
     private static final LocalDateTime EARLY = LocalDateTime.of(2000, 1, 1, 0, 0);
 
-    /** Those that the schedule of a CronJob may be. */
+    /** The macros that a Kubernetes CronJob accepts. */
     private static final Map<String, String> MACROS = Map.of(
             "@yearly", "0 0 1 1 *",
             "@annually", "0 0 1 1 *",
@@ -42,10 +42,9 @@ public final class CronSchedule {
     }
 
     /**
-     * The times of an expression.
+     * Parses a cron expression.
      *
-     * @throws IllegalArgumentException if the text is not an expression or has no times; the message gives the reason,
-     *     for people
+     * @throws IllegalArgumentException if the expression is invalid or never fires; the message is meant for the user
      */
     public static CronSchedule of(String expression) {
         CronSchedule crontab;
@@ -59,7 +58,7 @@ public final class CronSchedule {
                     String.valueOf(e.getMessage()).replace(PARSER_PREFIX, "").replaceFirst("!$", "");
             throw new IllegalArgumentException(message, e);
         }
-        if (crontab.nextOnClock(EARLY).isEmpty()) {
+        if (crontab.nextLocalTime(EARLY).isEmpty()) {
             throw new IllegalArgumentException("the date does not exist in any year");
         }
         return crontab;
@@ -74,17 +73,18 @@ public final class CronSchedule {
         }
     }
 
-    /** Returns the five fields for a macro such as {@code @daily}, and {@code *} for {@code ?}, as a CronJob reads them. */
+    /** Expands a macro such as {@code @daily} and replaces {@code ?} with {@code *}, as a CronJob does. */
     public static String fields(String expression) {
         return MACROS.getOrDefault(expression.strip().toLowerCase(Locale.ROOT), expression.replace('?', '*'));
     }
 
-    /** The first of these times after the given one. */
+    /** Returns the first scheduled time after the given instant. */
     Instant next(ZoneId zone, Instant after) {
         LocalDateTime clock = LocalDateTime.ofInstant(after, zone);
         ZoneOffsetTransition change = zone.getRules().previousTransition(after.plusNanos(1));
-        boolean shownAgain = change != null && change.isOverlap() && clock.isBefore(change.getDateTimeBefore());
-        LocalDateTime next = nextOnClock(shownAgain ? change.getDateTimeBefore().minusSeconds(1) : clock)
+        boolean inRepeatedHour = change != null && change.isOverlap() && clock.isBefore(change.getDateTimeBefore());
+        LocalDateTime next = nextLocalTime(
+                        inRepeatedHour ? change.getDateTimeBefore().minusSeconds(1) : clock)
                 .orElseThrow(() -> new IllegalStateException("no later time than " + clock));
         ZoneOffsetTransition skip = zone.getRules().getTransition(next);
         return skip != null && skip.isGap()
@@ -92,8 +92,8 @@ public final class CronSchedule {
                 : next.atZone(zone).toInstant();
     }
 
-    /** The next local time. The library does not handle clock changes, so it is asked in UTC. */
-    private Optional<LocalDateTime> nextOnClock(LocalDateTime clock) {
+    /** Returns the next local time. The cron library does not handle clock changes, so it is called with UTC. */
+    private Optional<LocalDateTime> nextLocalTime(LocalDateTime clock) {
         return times.nextExecution(clock.atZone(ZoneOffset.UTC)).map(time -> time.toLocalDateTime());
     }
 }

@@ -7,12 +7,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The settings without which servers lose data that an ensemble has, or cannot read it. */
+/** The settings that existing data depends on. Without them, servers lose data or cannot read it. */
 public final class DataSettings {
-    /** Without them, servers read the owner of a znode with a time to live as a session, and delete the znode. */
+    /** Without these keys, servers mistake a TTL znode's owner for a session and delete the znode. */
     private static final List<String> TIME_TO_LIVE = List.of("extendedTypesEnabled", "emulate353TTLNodes");
 
-    /** Servers do not start from a snapshot that has a larger znode. */
+    /** Servers cannot start from a snapshot that contains a znode above this limit. */
     private static final String MAX_BUFFER = "jute.maxbuffer";
 
     private static final String OPTION = "-D" + MAX_BUFFER + "=";
@@ -26,7 +26,7 @@ public final class DataSettings {
 
     private DataSettings() {}
 
-    /** Returns those that a spec has, for a backup of the data. */
+    /** Returns the data settings of a spec, which are recorded with each backup. */
     public static SortedMap<String, String> of(EnsembleSpec spec) {
         SortedMap<String, String> settings = new TreeMap<>();
         TIME_TO_LIVE.stream()
@@ -38,7 +38,9 @@ public final class DataSettings {
         return settings;
     }
 
-    /** A key of zoo.cfg that ZooKeeper turns into a system property can also be set as a JVM option. The last option counts. */
+    /**
+     * A zoo.cfg key that ZooKeeper turns into a system property can also be set as a JVM option. The last option wins.
+     */
     private static Optional<String> value(EnsembleSpec spec, String key) {
         String prefix = "-Dzookeeper." + key + "=";
         return Optional.ofNullable(spec.config().get(key)).or(() -> spec.jvm().options().stream()
@@ -55,7 +57,7 @@ public final class DataSettings {
                 .map(Long::valueOf);
     }
 
-    /** Returns the key for znodes with a time to live that a spec does not mention, although the data needs it. */
+    /** Returns a TTL key that the data needs but the spec does not set. */
     public static Optional<String> removed(Map<String, String> needed, EnsembleSpec spec) {
         return TIME_TO_LIVE.stream()
                 .filter(key -> needed.containsKey(key) && value(spec, key).isEmpty())
@@ -70,8 +72,9 @@ public final class DataSettings {
     }
 
     /**
-     * A snapshot ends with up to two sections, the digest and the last zxid, and a server takes the first one for the kind that it would write
-     * itself. A server that writes neither section reads any snapshot, and any server reads a snapshot without both.
+     * A snapshot ends with up to two sections, the digest and the last zxid. A server assumes that the first section is
+     * of the kind that it would write itself. A server that writes neither section can read any snapshot, and every
+     * server can read a snapshot that has neither.
      */
     private static Optional<String> changedDigest(EnsembleSpec before, EnsembleSpec after) {
         if (isEnabled(before, DIGEST) == isEnabled(after, DIGEST) || !hasSections(before) || !hasSections(after)) {
@@ -102,7 +105,7 @@ public final class DataSettings {
                 : Optional.empty();
     }
 
-    /** As the server reads it, which also accepts hexadecimal numbers and ignores a value that is no number. */
+    /** Parses the value as the server does: hexadecimal is accepted, and a non-numeric value is ignored. */
     private static long maxBuffer(Map<String, String> settings) {
         try {
             return Integer.decode(settings.getOrDefault(MAX_BUFFER, ""));
@@ -111,7 +114,7 @@ public final class DataSettings {
         }
     }
 
-    /** Returns what to add to a spec before its servers start from a backup; empty if it has everything. */
+    /** Returns the setting that a spec needs before its servers can start from a backup; empty if none is missing. */
     public static Optional<String> missing(Map<String, String> needed, EnsembleSpec spec) {
         return removed(needed, spec).map(key -> "spec.config." + key + ": true").or(() -> Optional.ofNullable(
                         needed.get(MAX_BUFFER))

@@ -2,14 +2,14 @@ package dev.ensembled.reconciler.spec.model;
 
 import java.util.Objects;
 
-/** Identifies one ensemble: the key of the work queue, of the store and of every report. */
+/** Identifies an ensemble. Used as the key in the work queue, the store and every report. */
 public record EnsembleId(String namespace, String name) implements Comparable<EnsembleId> {
     public EnsembleId {
         Objects.requireNonNull(namespace, "namespace");
         Objects.requireNonNull(name, "name");
     }
 
-    /** Parses the form that people use; a text without a slash is a name without a namespace. */
+    /** Parses {@code namespace/name}. Without a slash, the namespace is empty. */
     public static EnsembleId of(String text) {
         int slash = text.indexOf('/');
         return new EnsembleId(text.substring(0, Math.max(0, slash)), text.substring(slash + 1));
@@ -21,7 +21,7 @@ public record EnsembleId(String namespace, String name) implements Comparable<En
         return byNamespace != 0 ? byNamespace : name.compareTo(other.name);
     }
 
-    /** The form that people use: {@code namespace/name}. */
+    /** Returns {@code namespace/name}. */
     @Override
     public String toString() {
         return namespace + "/" + name;

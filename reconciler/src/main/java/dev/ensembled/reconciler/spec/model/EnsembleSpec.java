@@ -21,15 +21,16 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The spec of a {@link ZooKeeperEnsemble}. Absent optional parts are replaced by their defaults, so that no reader has
- * to handle null; parts that contain only defaults are not written. Only {@code metrics},
- * {@code networkPolicy}, {@code backup}, {@code restore} and {@code adopt} are null if they are absent, because their presence has a meaning.
+ * The spec of a {@link ZooKeeperEnsemble}. Absent optional fields are replaced by their defaults, so that callers need
+ * no null checks. Sections that contain only defaults are not serialized. Only {@code metrics}, {@code networkPolicy},
+ * {@code backup}, {@code restore} and {@code adopt} stay null when absent, because their presence enables a feature.
  *
- * <p>The annotations are the source of the custom resource definition and, through it, of what {@link SpecReader}
- * accepts. Rules that the definition cannot express are implemented beside the reader.
+ * <p>The CRD is generated from the annotations, and {@link SpecReader} validates files against that CRD. Rules that the
+ * CRD cannot express are in the {@code validation} package.
  *
- * <p>A new field must not have a {@link Default}. The CRD is often upgraded before the daemon, and is shared by all installations of a cluster.
- * The API server would add the field to every resource, and an older daemon stops reconciling a spec with a field that it does not know.
+ * <p>A new field must not have a {@link Default}. The CRD is often upgraded before the daemon, and is shared by all
+ * installations in a cluster. The API server would add the field to every resource, and an older daemon stops
+ * reconciling a spec that has an unknown field.
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(value = JsonInclude.Include.CUSTOM, valueFilter = OmitDefaults.class)
@@ -150,17 +151,17 @@ public record EnsembleSpec(
      */
     public static final int MAX_VOTERS = 49;
 
-    /** Three numbers, and an optional suffix of a vendor. */
+    /** Three numbers and an optional vendor suffix. */
     public static final String VERSION_PATTERN = "^[0-9]{1,3}\\.[0-9]{1,3}\\.[0-9]{1,3}(-[A-Za-z0-9.]{1,20})?$";
 
     /** An image reference as container runtimes parse it: registry, lower-case path, tag, digest. */
     public static final String IMAGE_PATTERN = "^([A-Za-z0-9.-]+(:[0-9]+)?/)?[a-z0-9]+([._/-]+[a-z0-9]+)*"
             + "(:[A-Za-z0-9_][A-Za-z0-9_.-]{0,127})?(@sha256:[0-9a-f]{64})?$";
 
-    /** A whole number of bytes above 0, with or without a unit. */
+    /** A positive whole number of bytes, with an optional unit. */
     public static final String BYTES_PATTERN = "^[1-9][0-9]{0,14}(k|M|G|T|Ki|Mi|Gi|Ti)?$";
 
-    /** One argument of a command line. */
+    /** A single command-line option. */
     public static final String OPTION_PATTERN = "^-[^\\s]+$";
 
     /** The name of a Kubernetes object. */
@@ -194,17 +195,17 @@ public record EnsembleSpec(
         tls = Objects.requireNonNullElse(tls, new TlsSpec(null, null));
     }
 
-    /** Returns this spec with other rules for its rollout, on which no pod depends. */
-    public EnsembleSpec with(RolloutSpec otherRollout) {
-        return with(otherRollout, service);
+    /** Returns a copy with different rollout settings. Pods do not depend on these settings. */
+    public EnsembleSpec with(RolloutSpec newRollout) {
+        return with(newRollout, service);
     }
 
-    /** Returns this spec with another Service. */
-    public EnsembleSpec with(ServiceSpec otherService) {
-        return with(rollout, otherService);
+    /** Returns a copy with a different Service. */
+    public EnsembleSpec with(ServiceSpec newService) {
+        return with(rollout, newService);
     }
 
-    private EnsembleSpec with(RolloutSpec otherRollout, ServiceSpec otherService) {
+    private EnsembleSpec with(RolloutSpec newRollout, ServiceSpec newService) {
         return new EnsembleSpec(
                 version,
                 image,
@@ -219,11 +220,11 @@ public record EnsembleSpec(
                 podTemplateUnset,
                 placement,
                 budget,
-                otherRollout,
+                newRollout,
                 deletionPolicy,
                 allow,
                 credentials,
-                otherService,
+                newService,
                 chroots,
                 tls,
                 networkPolicy,
@@ -243,7 +244,7 @@ public record EnsembleSpec(
         Delete
     }
 
-    /** Settings that are refused unless they are allowed here, because they are rarely intended. */
+    /** Opt-ins for settings that are rejected by default, because they are rarely intended. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Allow(
             @JsonPropertyDescription(
@@ -265,10 +266,10 @@ public record EnsembleSpec(
     }
 
     /**
-     * The users of the servers.
+     * Authentication settings.
      *
-     * @param rotation of the super user's password: created once, and again when the number is increased
-     * @param users whether clients log in as the users of a Secret
+     * @param rotation increasing this number generates a new super user password
+     * @param users whether clients can authenticate as the users listed in a Secret
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Credentials(
@@ -289,7 +290,7 @@ public record EnsembleSpec(
         }
     }
 
-    /** The Java virtual machine of the servers. */
+    /** The servers' JVM settings. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Jvm(
             @JsonPropertyDescription("Initial and maximum size of the heap, such as 1Gi.")
@@ -321,7 +322,9 @@ public record EnsembleSpec(
                             + " quorum, and it can run elsewhere. Defaults to true.")
                     @JsonInclude(JsonInclude.Include.NON_NULL)
                     Boolean rebalance) {
-        /** The default of {@code rebalance} is not filled in: it would change the digest of every stored spec. */
+        /**
+         * Leaves {@code rebalance} null, because filling in its default would change the digest of every stored spec.
+         */
         public Placement {
             spreadBy = spreadBy == null
                     ? List.of("kubernetes.io/hostname", "topology.kubernetes.io/zone")
@@ -334,7 +337,7 @@ public record EnsembleSpec(
         }
     }
 
-    /** The ensemble's own disruption budget. */
+    /** The settings of the ensemble's own PDB. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Budget(
             @JsonPropertyDescription(

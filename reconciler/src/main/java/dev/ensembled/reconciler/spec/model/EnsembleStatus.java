@@ -14,17 +14,17 @@ import java.util.function.UnaryOperator;
 
 /**
  * The status of a {@link ZooKeeperEnsemble}, in the form that kstatus, {@code kubectl wait}, Argo CD and Flux read.
- * Times are in RFC 3339. Fields without a known value are null.
+ * Times are in RFC 3339. Unknown values are null.
  *
  * @param voters ids of the voters in the committed configuration, as last observed
  * @param observers ids of the observers in the committed configuration, as last observed
  * @param bootstrapped whether the ensemble has ever served with all its members; never becomes false again
- * @param sanityTested fingerprint of the running instances, or of the leader alone, and of the membership and epoch that the last
- *     successful sanity test covered
- * @param memory what else the rollout has to remember
- * @param driftRepairs how many times an object was restored after another manager had changed it
- * @param volumes the sizes of the smallest volumes that servers use: the smallest sizes to which the spec may return
- * @param backup what is known of the backups; null if the spec asks for none
+ * @param sanityTested a fingerprint of what the last successful sanity test covered: the running instances (or only the
+ *     leader), the membership and the epoch
+ * @param memory rollout state that cannot be observed
+ * @param driftRepairs how many times an object was restored after a different field manager had changed it
+ * @param volumes the sizes of the smallest volumes in use; the spec cannot go below them
+ * @param backup the known backups; null if backups are not configured
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -54,10 +54,10 @@ public record EnsembleStatus(
         @JsonPropertyDescription("Connection strings for clients. Absent until a server has served.")
                 Connection connection) {
 
-    /** The condition that is true while the servers are stopped on purpose. It is absent until a spec asks for that. */
+    /** The condition that is true while the servers are stopped on purpose. Absent until a spec requests a stop. */
     public static final String STOPPED = "Stopped";
 
-    /** The reason of that condition from a start until there is a leader, but at most for the progress deadline. */
+    /** The reason of the Stopped condition from a start until a leader is elected or the progress deadline passes. */
     public static final String STARTING = "Starting";
 
     public EnsembleStatus {
@@ -74,36 +74,34 @@ public record EnsembleStatus(
                 null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
     }
 
-    /** This status with other members. */
-    public EnsembleStatus withMembers(List<MemberStatus> others) {
-        return copy(bootstrapped, others, sanityTested, memory, driftRepairs);
+    public EnsembleStatus withMembers(List<MemberStatus> newMembers) {
+        return copy(bootstrapped, newMembers, sanityTested, memory, driftRepairs);
     }
 
-    /** This status after these instances have passed a sanity test. */
+    /** Returns a copy that records a successful sanity test of the given instances. */
     public EnsembleStatus withSanityTested(String fingerprint) {
         return copy(true, members, fingerprint, memory, driftRepairs);
     }
 
-    /** This status after the repair of objects that another manager had changed. */
+    /** Returns a copy with the drift repair counter increased. */
     public EnsembleStatus withMoreDriftRepairs(long repairs) {
         long before = driftRepairs == null ? 0 : driftRepairs;
         return copy(bootstrapped, members, sanityTested, memory, before + repairs);
     }
 
-    /** This status with another memory. */
-    public EnsembleStatus withMemory(Memory other) {
-        return copy(bootstrapped, members, sanityTested, other, driftRepairs);
+    public EnsembleStatus withMemory(Memory newMemory) {
+        return copy(bootstrapped, members, sanityTested, newMemory, driftRepairs);
     }
 
-    /** This status with another membership, and the least version that it will have. */
-    public EnsembleStatus withMembership(Set<Integer> nowVoters, Set<Integer> nowObservers, String nowVersion) {
+    /** Returns a copy with a new membership. The version is a lower bound for the committed configuration's version. */
+    public EnsembleStatus withMembership(Set<Integer> newVoters, Set<Integer> newObservers, String newVersion) {
         return new EnsembleStatus(
                 observedGeneration,
                 conditions,
                 leader,
-                nowVersion,
-                nowVoters.stream().sorted().toList(),
-                nowObservers.stream().sorted().toList(),
+                newVersion,
+                newVoters.stream().sorted().toList(),
+                newObservers.stream().sorted().toList(),
                 bootstrapped,
                 members,
                 rollout,
@@ -116,7 +114,7 @@ public record EnsembleStatus(
                 connection);
     }
 
-    /** This status after the data was replaced by that of a backup. What was reported of the former data no longer holds. */
+    /** Returns the status after a restore. Everything that was reported about the previous data is cleared. */
     public EnsembleStatus restored() {
         return copy(
                 true,
@@ -126,7 +124,7 @@ public record EnsembleStatus(
                 driftRepairs);
     }
 
-    /** This status after all servers were stopped, or may start again. No sanity test covers those that start. */
+    /** Records that all servers were stopped, or may start again. Servers that start need a new sanity test. */
     public EnsembleStatus stopped(boolean stopped) {
         return copy(
                 bootstrapped,
@@ -136,34 +134,34 @@ public record EnsembleStatus(
                 driftRepairs);
     }
 
-    /** This status with another report of the rollout, and all that was observed as it is. */
+    /** Returns a copy with a new rollout report and the observations unchanged. */
     public EnsembleStatus with(
-            long generation, List<Condition> nowConditions, RolloutStatus nowRollout, SourceStatus nowSource) {
+            long generation, List<Condition> newConditions, RolloutStatus newRollout, SourceStatus newSource) {
         return new EnsembleStatus(
                 generation,
-                nowConditions,
+                newConditions,
                 leader,
                 configVersion,
                 voters,
                 observers,
                 bootstrapped,
                 members,
-                nowRollout,
+                newRollout,
                 sanityTested,
                 memory,
                 driftRepairs,
                 volumes,
                 backup,
-                nowSource,
+                newSource,
                 connection);
     }
 
     private EnsembleStatus copy(
-            Boolean nowBootstrapped,
-            List<MemberStatus> nowMembers,
-            String nowSanityTested,
-            Memory nowMemory,
-            Long nowRepairs) {
+            Boolean newBootstrapped,
+            List<MemberStatus> newMembers,
+            String newSanityTested,
+            Memory newMemory,
+            Long newRepairs) {
         return new EnsembleStatus(
                 observedGeneration,
                 conditions,
@@ -171,12 +169,12 @@ public record EnsembleStatus(
                 configVersion,
                 voters,
                 observers,
-                nowBootstrapped,
-                nowMembers,
+                newBootstrapped,
+                newMembers,
                 rollout,
-                nowSanityTested,
-                nowMemory,
-                nowRepairs,
+                newSanityTested,
+                newMemory,
+                newRepairs,
                 volumes,
                 backup,
                 source,
@@ -196,7 +194,7 @@ public record EnsembleStatus(
                 .findFirst();
     }
 
-    /** Whether it is expected that no server serves, because the ensemble is stopped or has just been started. */
+    /** Whether an outage is expected, because the ensemble is stopped or has just been started. */
     public boolean expectsOutage() {
         return isTrue(STOPPED)
                 || condition(STOPPED)
@@ -205,7 +203,7 @@ public record EnsembleStatus(
                         .isPresent();
     }
 
-    /** The number of members that do not run the wanted revision yet, as far as it is reported. */
+    /** The reported number of members that do not run the desired revision yet. */
     public int outdated() {
         return rollout == null || rollout.outdated() == null ? 0 : rollout.outdated();
     }
@@ -216,8 +214,8 @@ public record EnsembleStatus(
     }
 
     /**
-     * The time since which a server has had no pod or process, by this status; empty if it has one, is stopped on purpose,
-     * or nothing is reported of it.
+     * Returns since when a member has had no pod or process. Empty if the member has one, is stopped on purpose, or is
+     * not in the status.
      */
     public Optional<Instant> missingSince(int member) {
         return members.stream()
@@ -228,25 +226,25 @@ public record EnsembleStatus(
     }
 
     /**
-     * What the rollout has to remember, because it cannot be observed.
+     * Rollout state that is stored because it cannot be observed.
      *
-     * @param bootstrapVoters the number of voters with which the ensemble is bootstrapped; null until that is decided
-     * @param bootstrapObservers the number of observers with which the ensemble is bootstrapped; null until that is
-     *     decided
-     * @param handledRequest the last request for an immediate reconcile that was handled
-     * @param snapshotFor the ZooKeeper version for whose upgrade the last snapshot was taken
+     * @param bootstrapVoters the number of voters at bootstrap; null until that is decided
+     * @param bootstrapObservers the number of observers at bootstrap; null until that is decided
+     * @param handledRequest the last reconcile-now request that was handled
+     * @param snapshotFor the target ZooKeeper version of the last pre-upgrade snapshot
      * @param sanityTestedRevision the last revision at which the whole ensemble passed a sanity test
-     * @param failedSanityTest the sanity test that fails; null if the last one passed
-     * @param version the ZooKeeper version that every server ran when the last rollout was done
-     * @param restoring the backup with which the volumes are being filled, while no server runs; null if none is
-     * @param handledRestore the last request to restore a backup that was handled
-     * @param untouched true while the restore has written no volume. It is removed before the first one may be written, so a restore of which
-     *     nothing is known cannot be cancelled
+     * @param failedSanityTest the failing sanity test; null if the last test passed
+     * @param version the ZooKeeper version that every server ran when the last rollout finished
+     * @param restoring the backup that is being written to the volumes while no server runs; otherwise null
+     * @param handledRestore the last restore request that was handled
+     * @param untouched true while the restore has not written to any volume. The flag is cleared before the first
+     *     write, so a restore in an unknown state cannot be cancelled
      * @param rollback the last rollback; null if there was none
-     * @param recovering in place of {@code restoring}, if the data is that of a member. It is a field of its own, so that an older CRD prunes all of it
-     * @param stopped true from the stop that the spec asked for until the servers may start again; otherwise null
-     * @param rebalance the last attempt to rebalance; null if there was none, or it has helped
-     * @param lostVolumes those whose nodes were deleted since the voters were last spread
+     * @param recovering replaces {@code restoring} when the data comes from a surviving member. It is a separate field
+     *     so that an older CRD prunes it completely
+     * @param stopped true from a requested stop until the servers may start again; otherwise null
+     * @param rebalance the last rebalancing attempt; null if there was none or it succeeded
+     * @param lostVolumes the volumes whose nodes were deleted since the voters were last spread
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -288,7 +286,7 @@ public record EnsembleStatus(
             lostVolumes = lostVolumes == null ? List.of() : List.copyOf(lostVolumes);
         }
 
-        /** Records the chroots that are not created again. */
+        /** Records the chroots that exist, so that they are not created again. */
         public Memory withChroots(List<String> created) {
             return with(copy -> copy.chroots = created);
         }
@@ -312,22 +310,22 @@ public record EnsembleStatus(
             return with(copy -> copy.sanityTestedRevision = revision);
         }
 
-        /** Records that the sanity test failed, or, with null, that it passes again. */
+        /** Records a failed sanity test; null clears the failure. */
         public Memory failing(FailedSanityTest failed) {
             return with(copy -> copy.failedSanityTest = failed);
         }
 
         /** Records the version that every server runs. */
-        public Memory running(String everywhere) {
-            return with(copy -> copy.version = everywhere);
+        public Memory running(String runningVersion) {
+            return with(copy -> copy.version = runningVersion);
         }
 
-        /** Records that a person's request for a restore is being handled. */
+        /** Records that a restore request is being handled. */
         public Memory handledRestore(String request) {
             return with(copy -> copy.handledRestore = request);
         }
 
-        /** Records that a backup is being restored, or, with null, that this has ended. */
+        /** Records the source of a running restore; null records that the restore is over. */
         public Memory restoring(RestoreSource from) {
             return with(copy -> {
                 copy.restoring = from instanceof RestoreSpec backup ? backup : null;
@@ -335,32 +333,32 @@ public record EnsembleStatus(
             });
         }
 
-        /** What the volumes are being filled with, while no server runs; empty if no restore has begun. */
+        /** The source of the running restore; empty if no restore has begun. */
         public Optional<RestoreSource> restoreSource() {
             return Optional.ofNullable(restoring == null ? recovering : restoring);
         }
 
-        /** Records whether the volumes are certain to be as they were before the restore. */
-        public Memory untouched(boolean certain) {
-            return with(copy -> copy.untouched = certain ? Boolean.TRUE : null);
+        /** Records whether the volumes are known to be unchanged by the restore. */
+        public Memory untouched(boolean unchanged) {
+            return with(copy -> copy.untouched = unchanged ? Boolean.TRUE : null);
         }
 
-        /** Records the answer to a request for a rollback. */
+        /** Records the response to a rollback request. */
         public Memory answered(RollbackStatus answer) {
             return with(copy -> copy.rollback = answer).handledRestore(answer.request());
         }
 
-        /** Changes the record of the rollback that is in progress, if there is one. */
+        /** Updates the status of the rollback in progress, if there is one. */
         public Memory rollingBack(UnaryOperator<RollbackStatus> change) {
             return with(copy -> copy.rollback = rollingBack().map(change).orElse(rollback));
         }
 
-        /** Whether no server may run, because the stop that the spec asks for was carried out. */
+        /** Whether the requested stop was carried out, so that no server may run. */
         public boolean keepsStopped() {
             return Boolean.TRUE.equals(stopped);
         }
 
-        /** Records an attempt to rebalance, or, with null, that it has helped. */
+        /** Records a rebalancing attempt; null records that the attempt succeeded. */
         public Memory rebalancing(RebalanceAttempt attempt) {
             return with(copy -> copy.rebalance = attempt);
         }
@@ -374,12 +372,12 @@ public record EnsembleStatus(
             return Optional.ofNullable(rollback).filter(RollbackStatus::inProgress);
         }
 
-        /** What is being restored, or the backup for which a rollback is being prepared. */
+        /** The source of the running restore, or else the target of the rollback that is being prepared. */
         public Optional<RestoreSource> wantedData() {
             return restoreSource().or(() -> rollingBack().map(RollbackStatus::to));
         }
 
-        /** Whether a restore or a rollback is in progress that has written no volume. */
+        /** Whether a restore or rollback is in progress and has not written to any volume yet. */
         public boolean canCancel() {
             return restoreSource().isEmpty() ? rollingBack().isPresent() : Boolean.TRUE.equals(untouched);
         }
@@ -406,7 +404,7 @@ public record EnsembleStatus(
                     copy.lostVolumes);
         }
 
-        /** The components, while some of them are replaced. */
+        /** A mutable copy of the components. */
         private final class Copy {
             private Integer bootstrapVoters = Memory.this.bootstrapVoters;
             private Integer bootstrapObservers = Memory.this.bootstrapObservers;
@@ -428,10 +426,10 @@ public record EnsembleStatus(
     }
 
     /**
-     * Sizes of volumes, as Kubernetes quantities.
+     * Volume sizes, as Kubernetes quantities.
      *
-     * @param data the size of the volumes with the snapshots
-     * @param log the size of the volumes with the transaction log, if the log has its own volume; otherwise null
+     * @param data the size of the snapshot volumes
+     * @param log the size of the transaction log volumes; null if the log has no separate volume
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -441,13 +439,13 @@ public record EnsembleStatus(
                     @Size(max = 20)
                     String log) {}
 
-    /** A local volume whose node was deleted. If its PVC is on another node later, that volume is its replacement. */
+    /** A local volume whose node was deleted. If its PVC later appears on a different node, the volume was replaced. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record LostVolume(
             @JsonPropertyDescription("Name of the PVC.") @Required String claim,
             @JsonPropertyDescription("Name of the deleted node.") @Required String node) {}
 
-    /** A condition, in the form that Kubernetes defines. */
+    /** A standard Kubernetes condition. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Condition(
@@ -461,12 +459,12 @@ public record EnsembleStatus(
     /**
      * The status of one member.
      *
-     * @param zxid the last zxid that the server reported, in hexadecimal; recorded before each step, because a server
-     *     must return with at least this zxid
+     * @param zxid the last zxid that the server reported, in hexadecimal. It is recorded before each step, because the
+     *     server must come back with at least this zxid
      * @param since when the member entered this role or state
-     * @param drift how the running server differs from the spec although its pod does not; null if it does not differ
-     * @param driftOf the instance in which this difference was first observed; if a restart for the difference does not
-     *     remove it, the ensemble stalls
+     * @param drift how the running server differs from the spec although its pod is up to date; otherwise null
+     * @param driftOf the instance in which the drift was first observed. If a restart does not remove the drift, the
+     *     ensemble stalls
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -485,13 +483,16 @@ public record EnsembleStatus(
             @JsonPropertyDescription("UID of the instance in which this difference was first observed.") String driftOf,
             @JsonPropertyDescription("Node on which the pod is scheduled.") String node) {
 
-        /** The role of a server that finds no data of its own, and may not start without. */
+        /** The role of a server that has no data and is not permitted to start empty. */
         public static final String NOT_STARTED = "not started";
 
-        /** The role of a member that cannot reach its volumes, while the others have no quorum of data. A restore gives it new PVCs. */
+        /**
+         * The role of a member that cannot reach its volumes while too few other members have data for a quorum. A
+         * restore gives this member new PVCs.
+         */
         public static final String STRANDED = "stranded";
 
-        /** The role of a member whose server does not answer on a node that is alive, and which the leader has dropped. */
+        /** The role of a member whose server is unresponsive on a live node, and was dropped by the leader. */
         public static final String HUNG = "hung";
 
         /** The role of a member of a stopped ensemble. */
@@ -509,12 +510,12 @@ public record EnsembleStatus(
     }
 
     /**
-     * What the rollout does, or what holds it.
+     * The rollout's current step, or the gate that blocks it.
      *
-     * @param step the step that is being taken, for people; null if there is none
+     * @param step a description of the current step; null if there is none
      * @param gate the name of the closed gate; null if there is none
-     * @param reason why, for people
-     * @param since when this gate closed or this step began
+     * @param reason a human-readable reason for the step or the closed gate
+     * @param since when the gate closed or the step began
      * @param outdated the number of outdated members
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
@@ -529,14 +530,15 @@ public record EnsembleStatus(
     /**
      * The source of the spec.
      *
-     * @param state Synced, Held (the file is invalid, the last good spec is enforced), RemovalPending (the file is gone, and
-     *     a person has to confirm that), Orphaned (the file is gone) or Removed (the ensemble is being deleted)
-     * @param message what to do about it; null if the state is Synced
-     * @param origin the repository, directory and branch, without secrets; null if the version of ensembled that
-     *     accepted the spec did not record it
-     * @param installation the installation of ensembled that accepted the spec, followed by a slash and the name of the source
-     *     unless that is {@code default}; null if it is not recorded
-     * @param removal what waits for a confirmation; null unless the state is RemovalPending
+     * @param state Synced, Held (the file is invalid, the last good spec is enforced), RemovalPending (the file is
+     *     gone, and the user must confirm the removal), Orphaned (the file is gone) or Removed (the ensemble is being
+     *     deleted)
+     * @param message what the user should do; null if the state is Synced
+     * @param origin the repository, directory and branch, without secrets; null if the spec was accepted by a version
+     *     of ensembled that did not record the origin
+     * @param installation the installation that accepted the spec, followed by a slash and the source's name unless
+     *     that is {@code default}; null if not recorded
+     * @param removal the removal that awaits confirmation; null unless the state is RemovalPending
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -555,7 +557,7 @@ public record EnsembleStatus(
             @JsonPropertyDescription("Removal that waits for a confirmation. Absent if none does.")
                     PendingRemoval removal) {
         public SourceStatus {
-            // It quotes names of files and responses from outside, and people read it on terminals.
+            // The message quotes file names and external responses, and is printed on terminals.
             message = message == null ? null : SafeText.of(message);
         }
 
@@ -568,23 +570,23 @@ public record EnsembleStatus(
             this(commit, path, state, message, origin, installation, null);
         }
 
-        /** The same source and commit in another state. */
-        public SourceStatus with(String otherState, String otherMessage) {
-            return new SourceStatus(commit, path, otherState, otherMessage, origin, installation);
+        /** Returns a copy with a different state and message. */
+        public SourceStatus with(String newState, String newMessage) {
+            return new SourceStatus(commit, path, newState, newMessage, origin, installation);
         }
 
-        /** The same source and commit, with a removal that waits for a confirmation. */
-        public SourceStatus with(String otherState, String otherMessage, PendingRemoval pending) {
-            return new SourceStatus(commit, path, otherState, otherMessage, origin, installation, pending);
+        /** Returns a copy with a different state and message, and a removal that awaits confirmation. */
+        public SourceStatus with(String newState, String newMessage, PendingRemoval pending) {
+            return new SourceStatus(commit, path, newState, newMessage, origin, installation, pending);
         }
     }
 
     /**
-     * A removal that waits for a confirmation.
+     * A removal that awaits confirmation.
      *
-     * @param commit that removes the ensemble; a confirmation names it
+     * @param commit the commit that removes the ensemble; the confirmation must name it
      * @param ensembles the number of ensembles that the commit removes
-     * @param deletes whether the ensemble is deleted once it is confirmed; if not, it is orphaned and keeps running
+     * @param deletes whether confirmation deletes the ensemble; otherwise it is orphaned and keeps running
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     @JsonInclude(JsonInclude.Include.NON_NULL)

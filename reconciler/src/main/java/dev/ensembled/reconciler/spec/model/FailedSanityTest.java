@@ -5,12 +5,12 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 
 /**
- * A sanity test that fails.
+ * A failing sanity test.
  *
- * @param fingerprint fingerprint of the running instances that the sanity test covers
- * @param since when it failed first for these instances
- * @param member the member through which it failed last
- * @param refused whether a server refused it, as opposed to giving no answer
+ * @param fingerprint identifies the running instances that the test covers
+ * @param since the time of the first failure for these instances
+ * @param member the member through which the test last failed
+ * @param refused whether the server rejected the request, as opposed to not responding
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)

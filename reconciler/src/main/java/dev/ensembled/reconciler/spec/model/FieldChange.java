@@ -4,11 +4,11 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Objects;
 
 /**
- * A field of the spec that changes. A value that may be a secret is hidden.
+ * A changed spec field. Values that may be secrets are hidden.
  *
- * @param path below {@code spec}
- * @param before null if the field had no value
- * @param after null if the field has no value any more
+ * @param path the field's path relative to {@code spec}
+ * @param before null if the field was added
+ * @param after null if the field was removed
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record FieldChange(String path, String before, String after) {

@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
  */
 public record ImageTag(String text) {
     /**
-     * A version of ZooKeeper or a series, such as 3.9.5-jre-17 or 3.9. Only 3.4 and later count: vendors have numbers of their own, and
-     * Confluent's went from 3.3 to 4.0.
+     * Matches a ZooKeeper version or series, such as 3.9.5-jre-17 or 3.9. Only 3.4 and later match, because vendors use
+     * their own version numbers: Confluent's went from 3.3 to 4.0.
      */
     private static final Pattern VERSION = Pattern.compile(
             "(?:v|zk-|zookeeper-)?(3\\.(?:[4-9]|[1-9][0-9])(?:\\.[0-9]{1,2})?+)(?:[-_].*|\\.[^0-9].*)?");
@@ -20,17 +20,17 @@ public record ImageTag(String text) {
     public static ImageTag of(String image) {
         String name = image.replaceFirst("@.*", "");
         int colon = name.lastIndexOf(':');
-        // A colon before the last slash is that of the registry's port.
+        // A colon before the last slash introduces the registry's port.
         return new ImageTag(colon > name.lastIndexOf('/') ? name.substring(colon + 1) : "");
     }
 
-    /** The version of ZooKeeper, or the series, that the tag names; empty if it names none. */
+    /** The ZooKeeper version or series in the tag; empty if there is none. */
     public Optional<String> version() {
         Matcher matcher = VERSION.matcher(text);
         return matcher.matches() ? Optional.of(matcher.group(1)) : Optional.empty();
     }
 
-    /** Whether the tag names a version of ZooKeeper other than this one, which may have a vendor's suffix. */
+    /** Whether the tag names a ZooKeeper version other than the given version, which may have a vendor suffix. */
     public boolean contradicts(String version) {
         String numbers = version.replaceFirst("-.*", "") + ".";
         return version().filter(named -> !numbers.startsWith(named + ".")).isPresent();

@@ -10,19 +10,18 @@ import java.util.Optional;
 /**
  * Decides whether the maintenance windows of a spec are open. Pure and thread-safe.
  *
- * <p>A window opens at each time of its cron expression, in the local time of its time zone, and stays open for its
- * duration, which is elapsed time: clock changes meanwhile do not change it. An opening that a clock change skips
- * happens at the change, and an opening that the clock shows twice happens once. Overlapping openings join.
+ * <p>A window opens whenever its cron expression fires in its time zone. The duration is elapsed time, so clock changes
+ * do not affect it. If a clock change skips the opening time, the window opens at the change. If the opening time
+ * occurs twice, the window opens once. Overlapping windows merge.
  */
 public final class MaintenanceWindows {
     private MaintenanceWindows() {}
 
     /**
-     * When the maintenance windows permit restarts of healthy members and changes of the membership again.
+     * Returns when the windows next permit membership changes and restarts of healthy members.
      *
-     * @return empty if they are permitted now, because a window is open or none is defined; otherwise when the next
-     *     window opens
-     * @throws IllegalArgumentException if a window is invalid, that is, {@link SpecReader} does not accept it
+     * @return empty if a window is open or none is defined; otherwise when the next window opens
+     * @throws IllegalArgumentException if a window is invalid; {@link SpecReader} rejects such windows
      */
     public static Optional<Instant> closedUntil(List<Window> windows, Instant now) {
         if (windows.stream().anyMatch(window -> isOpen(window, now))) {
@@ -31,10 +30,7 @@ public final class MaintenanceWindows {
         return windows.stream().map(window -> opensAfter(window, now)).min(Instant::compareTo);
     }
 
-    /**
-     * A window is open if it has opened within the last duration: the first opening after that time is not in the
-     * future.
-     */
+    /** A window is open if its first opening after {@code now - duration} is not in the future. */
     private static boolean isOpen(Window window, Instant now) {
         return !opensAfter(window, now.minus(window.duration())).isAfter(now);
     }

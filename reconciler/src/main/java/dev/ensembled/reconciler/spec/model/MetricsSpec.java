@@ -9,9 +9,9 @@ import io.fabric8.generator.annotation.ValidationRule;
 import java.util.Objects;
 
 /**
- * ZooKeeper's own metrics, which the servers of a spec with this part export for Prometheus.
+ * Enables the export of ZooKeeper's own metrics for Prometheus.
  *
- * @param port at which each server answers {@code GET /metrics}
+ * @param port the port on which each server serves {@code GET /metrics}
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @ValidationRule(
@@ -24,10 +24,10 @@ public record MetricsSpec(
                 @Max(65535)
                 @Default("7000")
                 Integer port) {
-    /** The default, which is also that of ZooKeeper. */
+    /** The same as ZooKeeper's default. */
     public static final int DEFAULT_PORT = 7000;
 
-    /** The class with which the servers export them. */
+    /** ZooKeeper's metrics provider for Prometheus. */
     public static final String PROVIDER = "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider";
 
     public MetricsSpec {

@@ -11,10 +11,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The NetworkPolicy of an ensemble: the servers accept connections of each other, of ensembled, and of these peers.
+ * The NetworkPolicy of an ensemble. The servers accept connections from each other, from ensembled, and from the listed
+ * peers.
  *
- * @param clients who may connect to the ports for clients; everything if it is empty
- * @param metrics who may read ZooKeeper's metrics; everything if it is empty
+ * @param clients the peers that may connect to the client ports; empty allows all
+ * @param metrics the peers that may read ZooKeeper's metrics; empty allows all
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
@@ -29,7 +30,7 @@ public record NetworkPolicySpec(
         metrics = metrics == null ? List.of() : List.copyOf(metrics);
     }
 
-    /** A peer as Kubernetes describes it in a NetworkPolicy. */
+    /** A peer, as in a Kubernetes NetworkPolicy. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @ValidationRule(
@@ -42,7 +43,7 @@ public record NetworkPolicySpec(
             @JsonPropertyDescription("Selects namespaces by their labels; {} selects all.") Selector namespaceSelector,
             @JsonPropertyDescription("Addresses outside of the cluster.") IpBlock ipBlock) {}
 
-    /** Selects objects by their labels; all objects if it is empty. */
+    /** A label selector. An empty selector matches all objects. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     public record Selector(
@@ -56,7 +57,7 @@ public record NetworkPolicySpec(
         }
     }
 
-    /** A condition for one label. */
+    /** A label selector requirement. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     public record Expression(
@@ -75,7 +76,7 @@ public record NetworkPolicySpec(
         }
     }
 
-    /** The operators of a label selector, by their names in Kubernetes. */
+    /** The label selector operators, spelled as in Kubernetes. */
     public enum Operator {
         In,
         NotIn,
@@ -83,7 +84,7 @@ public record NetworkPolicySpec(
         DoesNotExist
     }
 
-    /** A range of addresses. */
+    /** An IP address range. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     public record IpBlock(

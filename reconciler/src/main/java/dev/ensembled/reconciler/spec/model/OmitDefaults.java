@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Omits parts that contain only defaults when a spec or a status is written, so that the stored object resembles what
- * the user wrote. Jackson calls {@code equals} of such filters.
+ * A Jackson value filter that omits sections with only default values, so that the stored object resembles what the
+ * user wrote. Jackson omits a value if the filter's {@code equals} returns true.
  */
 final class OmitDefaults {
     private static final Set<Object> DEFAULTS = Set.of(

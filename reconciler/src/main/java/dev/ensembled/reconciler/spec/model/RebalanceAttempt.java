@@ -4,7 +4,9 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 
-/** An eviction to spread the voters. It is recorded before it happens, so that no daemon repeats one that did not help. */
+/**
+ * An eviction to spread the voters. It is recorded in advance, so that no daemon repeats an eviction that did not help.
+ */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record RebalanceAttempt(

@@ -9,11 +9,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A restore from the volumes of a member that still has its data. A volume that is read is never written at the same time, so a recovery may be
- * interrupted anywhere: first the other members are filled from the survivor, then the survivor from one of them (docs/invariants.md, rule 17).
+ * A restore from the volumes of a member that still has its data. The survivor is first copied to the other members,
+ * and then refilled from one of those copies. No volume is read and written at the same time, so a recovery can be
+ * interrupted at any point (docs/invariants.md, rule 17).
  *
- * @param survivor the member that a person has chosen
- * @param copy null until all other members have the survivor's data; then the one from which the survivor is filled
+ * @param survivor the member that the user chose
+ * @param copy the member from which the survivor is refilled; null until all other members have the data
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -24,19 +25,22 @@ public record Recovery(
         implements RestoreSource {
     private static final Pattern REQUEST = Pattern.compile("member-([0-9]{1,3})(,.*)?");
 
-    /** The recovery that this value of the request {@value Requests#RESTORE} asks for; empty if it asks for something else. */
+    /** Parses the value of a {@value Requests#RESTORE} request; empty if the value does not request a recovery. */
     public static Optional<Recovery> requested(String value) {
         return Optional.of(REQUEST.matcher(value))
                 .filter(Matcher::matches)
                 .map(matched -> new Recovery(Integer.valueOf(matched.group(1)), null));
     }
 
-    /** What stands in place of the backup in the request. A daemon that knows no recoveries finds no backup of that name, and does nothing. */
+    /**
+     * Returns the text that replaces the backup name in a restore request. An older daemon without recovery support
+     * finds no backup of that name, and does nothing.
+     */
     public static String request(int survivor) {
         return "member-" + survivor;
     }
 
-    /** The member whose volumes are read now. */
+    /** The member whose volumes are currently being read. */
     public int source() {
         return copy == null ? survivor : copy;
     }

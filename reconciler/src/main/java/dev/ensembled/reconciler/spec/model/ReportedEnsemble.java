@@ -1,16 +1,16 @@
 package dev.ensembled.reconciler.spec.model;
 
 /**
- * What people are told about an ensemble follows from this much of it. The daemon has it with the whole spec, as a {@link StoredEnsemble};
- * a command has it without, because a stored resource may break the rules for specs and must be shown nevertheless.
+ * The part of an ensemble that is needed to report its state to users. The daemon has the whole spec as well, in a
+ * {@link StoredEnsemble}. The CLI omits the spec, because it must also show stored resources whose spec is invalid.
  */
 public interface ReportedEnsemble {
     EnsembleId id();
 
-    /** The generation of the stored spec; the status may be about an earlier one. */
+    /** The generation of the stored spec. The status may describe an earlier generation. */
     long generation();
 
-    /** Whether the spec itself pauses the rollout, so that no request can end the pause. */
+    /** Whether the spec itself pauses the rollout, in which case no request can resume it. */
     boolean pausedBySpec();
 
     Requests requests();

@@ -5,20 +5,22 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * What people asked for in addition to the spec, for one occasion.
+ * One-off requests that users make in addition to the spec.
  *
- * @param reconcileNow a token: while it differs from the token that was handled last, maintenance windows are skipped;
- *     no other gate is skipped
- * @param approval the approved steps, such as {@code 7} for all steps of generation 7, {@code 7:leader} or
- *     {@code 7:2,3}
- * @param acceptLoss the generation for which a person accepts that acknowledged writes are lost
- * @param paused who paused the rollout and why, as that person wrote it; empty if it is not paused by a request
- * @param restoredFrom the ensemble from which the volumes were restored, as {@code NAMESPACE/NAME}: its data becomes the data of this one
- * @param confirmedRemoval the commit for which a person confirms that it removes the ensemble
- * @param backUp a token: while it differs from the token that was handled last, a backup is due
- * @param restore the backup that is to replace the lost data of the ensemble, followed by a comma and a token that makes each request
- *     another one; {@value #CANCEL} or a {@linkplain Recovery#request member} in place of the backup; or a {@link RollbackRequest}
- * @param restorePath permits a client of the daemon to bring back a part of a backup; nothing else follows from it
+ * @param reconcileNow a token. While it differs from the last handled token, maintenance windows are skipped; all other
+ *     gates still apply
+ * @param approval the approved steps, such as {@code 7} for all steps of generation 7, {@code 7:leader} or {@code
+ *     7:2,3}
+ * @param acceptLoss the generation for which the user accepts the loss of acknowledged writes
+ * @param paused free text that says who paused the rollout and why; empty if no request pauses it
+ * @param restoredFrom the ensemble, as {@code NAMESPACE/NAME}, whose volumes were restored here; this ensemble takes
+ *     over its data
+ * @param confirmedRemoval the commit whose removal of the ensemble the user has confirmed
+ * @param backUp a token. While it differs from the last handled token, a backup is due
+ * @param restore the backup that should replace the ensemble's lost data, followed by a comma and a token that makes
+ *     the request unique. The backup may be replaced by {@value #CANCEL} or a {@linkplain Recovery#request member}. The
+ *     whole value may also be a {@link RollbackRequest}
+ * @param restorePath authorizes a client of the daemon to restore a subtree from a backup; has no other effect
  */
 public record Requests(
         Optional<String> reconcileNow,
@@ -30,7 +32,7 @@ public record Requests(
         Optional<String> backUp,
         Optional<String> restore,
         Optional<String> restorePath) {
-    /** The names of the requests; an annotation has this name after {@code ensembled.dev/}. */
+    /** The request names. A request's annotation is its name with the prefix {@code ensembled.dev/}. */
     public static final String RECONCILE_NOW = "reconcile-now";
 
     public static final String APPROVE = "approve";
@@ -52,7 +54,7 @@ public record Requests(
             RESTORE,
             RESTORE_PATH);
 
-    /** In place of the backup in the request {@value #RESTORE}, cancels the restore that is in progress. */
+    /** Used instead of a backup name in a {@value #RESTORE} request, cancels the restore in progress. */
     public static final String CANCEL = "cancel";
 
     public static final Requests NONE = named(name -> Optional.empty());
@@ -65,9 +67,9 @@ public record Requests(
 
     private static final String ENSEMBLE = "[a-z0-9-]{1,63}/[a-z0-9.-]{1,253}";
 
-    private static final int SHOWN = 200;
+    private static final int MAX_SHOWN_LENGTH = 200;
 
-    /** Returns the requests with these values, by their names. */
+    /** Creates the requests by looking up each request's value by name. */
     public static Requests named(Function<String, Optional<String>> values) {
         return new Requests(
                 values.apply(RECONCILE_NOW),
@@ -81,12 +83,12 @@ public record Requests(
                 values.apply(RESTORE_PATH));
     }
 
-    /** Returns these requests with another value of one of them. */
+    /** Returns a copy with one request set to the given value. */
     public Requests with(String request, String value) {
         return named(name -> name.equals(request) ? Optional.of(value) : value(name));
     }
 
-    /** Returns these requests without one of them. */
+    /** Returns a copy without the given request. */
     public Requests without(String request) {
         return named(name -> name.equals(request) ? Optional.empty() : value(name));
     }
@@ -106,37 +108,38 @@ public record Requests(
         };
     }
 
-    /** Whether this value of the request {@value #RESTORE} cancels a restore. */
+    /** Whether the value of a {@value #RESTORE} request cancels a restore. */
     public static boolean cancelsRestore(String value) {
         return value.split(",", 2)[0].strip().equals(CANCEL);
     }
 
-    /** Returns the command by which a person makes a request, to be pasted into a shell. */
+    /** Returns the kubectl command that makes a request, ready to paste into a shell. */
     public static String command(EnsembleId id, String request, String value) {
         return "kubectl -n %s annotate --field-manager=%s --overwrite zke %s ensembled.dev/%s=%s"
                 .formatted(id.namespace(), FIELD_MANAGER, id.name(), request, value);
     }
 
-    /** Returns the command by which a person withdraws a request. */
+    /** Returns the kubectl command that withdraws a request. */
     public static String withdrawal(EnsembleId id, String request) {
         return "kubectl -n %s annotate zke %s ensembled.dev/%s-".formatted(id.namespace(), id.name(), request);
     }
 
-    /** Returns what pauses the rollout, as a clause; empty if no request pauses it. */
+    /** Describes the pause request as a clause for a message; empty if there is no such request. */
     public Optional<String> pause() {
         return paused.map(text -> "the annotation ensembled.dev/paused is set"
                 + (text.equals("true") ? "" : " (" + shortened(SafeText.of(text)) + ")"));
     }
 
     private static String shortened(String text) {
-        return text.length() > SHOWN ? text.substring(0, SHOWN) + "..." : text;
+        return text.length() > MAX_SHOWN_LENGTH ? text.substring(0, MAX_SHOWN_LENGTH) + "..." : text;
     }
 
     /**
-     * Whether a person asked to go ahead now, and that is not done yet.
+     * Whether there is a reconcile-now request that has not been handled yet.
      *
-     * @param generation of the spec: a token such as {@code 7:1766491200} is about generation 7 only, so that it has no effect on a later push
-     * @param handled the token that was handled last; null if none was
+     * @param generation the spec's generation. A token such as {@code 7:1766491200} applies only to generation 7, so it
+     *     has no effect on a later push
+     * @param handled the last handled token; null if there is none
      */
     public boolean goesAheadNow(long generation, String handled) {
         return reconcileNow
@@ -149,16 +152,16 @@ public record Requests(
     public boolean approves(long generation, int member, boolean leader) {
         return approval.map(text -> text.strip().split(":", 2))
                 .filter(parts -> parts[0].strip().equals(Long.toString(generation)))
-                .filter(parts -> parts.length == 1 || names(parts[1], member, leader))
+                .filter(parts -> parts.length == 1 || listsMember(parts[1], member, leader))
                 .isPresent();
     }
 
-    /** Whether all steps are approved for a generation of the spec, and not only those on some members. */
+    /** Whether the approval covers all steps of a generation, not just the steps on some members. */
     public boolean approvesAll(long generation) {
         return approves(generation, -1, false);
     }
 
-    private static boolean names(String list, int member, boolean leader) {
+    private static boolean listsMember(String list, int member, boolean leader) {
         for (String name : list.split(",", -1)) {
             String word = name.strip();
             if (word.equals("all") || word.equals(Integer.toString(member)) || (leader && word.equals("leader"))) {
@@ -168,7 +171,7 @@ public record Requests(
         return false;
     }
 
-    /** Whether a person has accepted, for this generation, that acknowledged writes are lost. */
+    /** Whether the user has accepted the loss of acknowledged writes for this generation. */
     public boolean acceptsLoss(long generation) {
         return acceptLoss
                 .filter(text -> text.strip().equals(Long.toString(generation)))

@@ -1,7 +1,7 @@
 package dev.ensembled.reconciler.spec.model;
 
-/** Where the data comes from with which a restore fills the volumes: a backup, or a member that still has its own. */
+/** The data source of a restore: a backup, or a member that still has its data. */
 public sealed interface RestoreSource permits RestoreSpec, Recovery {
-    /** For people, as in "restore the backup 2026-12-24T03:00:00Z". */
+    /** Describes the source for a message, as in "restore the backup 2026-12-24T03:00:00Z". */
     String describe();
 }

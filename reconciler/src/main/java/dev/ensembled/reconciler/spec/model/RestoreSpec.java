@@ -9,11 +9,11 @@ import io.fabric8.generator.annotation.Size;
 import java.util.Objects;
 
 /**
- * The backup from which an ensemble begins. It has no meaning once the ensemble has served.
+ * The backup from which a new ensemble is restored. Ignored once the ensemble has served.
  *
- * @param ensemble whose backup it is, as {@code NAMESPACE/NAME}; null for the ensemble itself
- * @param backup its time, or a later one before the next backup; or {@value #LATEST}
- * @param destination the name that the installation gives to the place of the backups
+ * @param ensemble the ensemble that was backed up, as {@code NAMESPACE/NAME}; null for this ensemble
+ * @param backup {@value #LATEST}, or a time, which selects the newest backup at or before that time
+ * @param destination the name of one of the installation's backup destinations
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -37,22 +37,22 @@ public record RestoreSpec(
                 @Default("\"default\"")
                 String destination)
         implements RestoreSource {
-    /** The newest backup that there is. */
+    /** Selects the newest backup. */
     public static final String LATEST = "latest";
 
     /** A namespace and a name. */
     public static final String ENSEMBLE_PATTERN = "^[a-z0-9-]{1,63}/[a-z0-9.-]{1,253}$";
 
-    /** What a backup is called, for people. */
+    /** Describes the valid backup names in messages. */
     public static final String BACKUP_FORM = "latest, or a time such as 2026-12-24T03:00:00Z";
 
-    /** A time with its offset, or the newest backup. */
+    /** Matches a time with its offset, or {@value #LATEST}. */
     public static final String BACKUP_PATTERN =
             "^(latest|[0-9]{4}-[0-9]{2}-[0-9]{2}[T ][0-9]{2}:[0-9]{2}:[0-9]{2}(Z|[+-][0-9]{2}:[0-9]{2}))$";
 
     public RestoreSpec {
         backup = Objects.requireNonNullElse(backup, LATEST);
-        // The resource has one spelling, which is all that its schema admits.
+        // Normalize the time, because the CRD's schema accepts only one format.
         backup = backup.matches(BACKUP_PATTERN) ? backup.replace(' ', 'T') : BackupTime.of(backup);
         destination = Objects.requireNonNullElse(destination, BackupSpec.DEFAULT_DESTINATION);
     }

@@ -5,13 +5,14 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A request to replace the data of a healthy ensemble with a backup: a value of the request {@value Requests#RESTORE}. A daemon that knows no
- * rollbacks finds no backup of that name, and does nothing.
+ * A request to replace the data of a healthy ensemble with a backup. It is encoded as the value of a {@value
+ * Requests#RESTORE} request. An older daemon without rollback support finds no backup of that name, and does nothing.
  *
- * @param backup its exact time
- * @param servers {@link EnsembleStatus#sanityTested}, which names the instances and the version of the membership. A rollback changes both, and
- *     so does the restore of a namespace, so no copy of the request holds afterwards (docs/invariants.md, rule 15)
- * @param made when the person asked
+ * @param backup the exact time of the backup
+ * @param servers the {@link EnsembleStatus#sanityTested} fingerprint, which identifies the instances and the membership
+ *     version. Both change in a rollback and in a namespace restore, so the request cannot be replayed afterwards
+ *     (docs/invariants.md, rule 15)
+ * @param made when the user made the request
  */
 public record RollbackRequest(Instant backup, String servers, Instant made) {
     private static final String PREFIX = "roll-back,";
@@ -21,7 +22,7 @@ public record RollbackRequest(Instant backup, String servers, Instant made) {
         return value.startsWith(PREFIX);
     }
 
-    /** Reads a value; empty if it is not one that {@link #value} returns. */
+    /** Parses the format that {@link #value} writes; empty if the value is malformed. */
     public static Optional<RollbackRequest> of(String value) {
         String[] parts = value.split(",", -1);
         if (!isMeant(value) || parts.length != 4 || !parts[2].matches("[^/]+/[0-9a-f]{1,16}")) {
@@ -39,7 +40,7 @@ public record RollbackRequest(Instant backup, String servers, Instant made) {
         return PREFIX + backup + "," + servers + "," + made;
     }
 
-    /** The version of the membership when the person asked. */
+    /** The membership version at the time of the request. */
     public long configVersion() {
         return Long.parseUnsignedLong(servers.substring(servers.indexOf('/') + 1), 16);
     }

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 
-/** The last rollback of an ensemble to a backup. It is in progress until it is done or has a failure. */
+/** The status of an ensemble's last rollback to a backup. A rollback is in progress until it is done or has failed. */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record RollbackStatus(

@@ -16,10 +16,9 @@ import java.util.Objects;
 /**
  * How a change is rolled out to the servers.
  *
- * @param settle the settle period: how long all members must have been healthy before the next member is restarted
- * @param soak the soak period: how long the first member of another ZooKeeper version must have served before the next
- *     one follows
- * @param progressDeadline the time after which a member that has not come back stalls the ensemble
+ * @param settle how long all members must be healthy before the next member is restarted
+ * @param soak how long the first member on a new ZooKeeper version must serve before the next member follows
+ * @param progressDeadline how long a member may be down before the ensemble stalls
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @ValidationRule(
@@ -71,12 +70,12 @@ public record RolloutSpec(
         handOffLeader = Objects.requireNonNullElse(handOffLeader, false);
     }
 
-    /** Returns these rules for a rollout that is not paused. */
+    /** Returns a copy that is not paused. */
     public RolloutSpec resumed() {
         return new RolloutSpec(false, settle, progressDeadline, soak, windows, approval, handOffLeader);
     }
 
-    /** Which restarts wait for the approval of a person. */
+    /** Which restarts require the user's approval. */
     public enum Approval {
         None,
         Leader,
@@ -86,9 +85,9 @@ public record RolloutSpec(
     /**
      * A maintenance window.
      *
-     * @param cron when the window opens, in the five fields of a crontab
+     * @param cron when the window opens, as a five-field cron expression
      * @param duration how long the window stays open
-     * @param timeZone the time zone of the cron expression, by its IANA name
+     * @param timeZone the IANA time zone of the cron expression
      * @see MaintenanceWindows
      */
     @JsonIgnoreProperties(ignoreUnknown = true)

@@ -42,7 +42,7 @@ public record ServiceSpec(
         loadBalancerSourceRanges = loadBalancerSourceRanges == null ? List.of() : List.copyOf(loadBalancerSourceRanges);
     }
 
-    /** The types of a Service, by their names in Kubernetes. */
+    /** The Service types, spelled as in Kubernetes. */
     public enum Type {
         ClusterIP,
         NodePort,

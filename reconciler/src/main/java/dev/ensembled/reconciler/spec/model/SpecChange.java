@@ -19,17 +19,17 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * A field whose value differs between two specs, to show to people. Values that may be secrets are not shown: variables of
- * containers, and fields and system properties whose name says that they are.
+ * A field whose value differs between two specs, for display. Values that may be secrets are hidden: container
+ * environment variables, and fields and system properties whose names suggest a secret.
  *
- * @param path of the field below {@code spec}, such as {@code config.tickTime}
- * @param before empty if the field had no value
- * @param after empty if the field has no value any more
+ * @param path the field's path relative to {@code spec}, such as {@code config.tickTime}
+ * @param before empty if the field was added
+ * @param after empty if the field was removed
  */
 public record SpecChange(String path, Optional<String> before, Optional<String> after) {
     public static final String HIDDEN = "(hidden)";
 
-    /** Writes default values too, which the spec leaves out where it is stored. */
+    /** Also serializes default values, which the stored spec omits. */
     private static final ObjectMapper WITH_DEFAULTS = JsonMapper.builder()
             .annotationIntrospector(new JacksonAnnotationIntrospector() {
                 private static final long serialVersionUID = 1;
@@ -46,19 +46,20 @@ public record SpecChange(String path, Optional<String> before, Optional<String> 
     private static final Pattern SECRET_PROPERTY = Pattern.compile(
             "(-D[^=\\s]*(?:password|passwd|secret|token|credential)[^=\\s]*=)\\S+", Pattern.CASE_INSENSITIVE);
 
-    /** Returns the fields that differ, by path. Defaults count as values, so a default that is written out is no change. */
+    /** Returns the fields that differ, sorted by path. Spelling out a default value is not a change. */
     public static List<SpecChange> between(EnsembleSpec before, EnsembleSpec after) {
-        SortedMap<String, String> old = values(before);
-        SortedMap<String, String> wanted = values(after);
-        TreeSet<String> paths = new TreeSet<>(old.keySet());
-        paths.addAll(wanted.keySet());
+        SortedMap<String, String> oldValues = values(before);
+        SortedMap<String, String> newValues = values(after);
+        TreeSet<String> paths = new TreeSet<>(oldValues.keySet());
+        paths.addAll(newValues.keySet());
         return paths.stream()
-                .filter(path -> !Objects.equals(old.get(path), wanted.get(path)))
-                .map(path -> new SpecChange(path, shown(path, old.get(path)), shown(path, wanted.get(path))))
+                .filter(path -> !Objects.equals(oldValues.get(path), newValues.get(path)))
+                .map(path ->
+                        new SpecChange(path, redacted(path, oldValues.get(path)), redacted(path, newValues.get(path))))
                 .toList();
     }
 
-    private static Optional<String> shown(String path, String value) {
+    private static Optional<String> redacted(String path, String value) {
         boolean secret = VARIABLE.matcher(path).find()
                 || SECRET_NAME.matcher(path.toLowerCase(Locale.ROOT)).find();
         return Optional.ofNullable(value)

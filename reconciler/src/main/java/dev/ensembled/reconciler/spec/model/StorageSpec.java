@@ -36,11 +36,11 @@ public record StorageSpec(
                                 + " the spec asks for (Rolling), or such a change is refused (None).")
                 @Default("\"None\"")
                 Replacement replacement) {
-    /** What happens where a volume cannot become what the spec asks for. */
+    /** What happens when an existing volume cannot be changed to match the spec. */
     public enum Replacement {
-        /** The change is refused. */
+        /** The change is rejected. */
         None,
-        /** One server after the other gets other volumes, and its data from the leader. */
+        /** The servers get new volumes one at a time, and sync their data from the leader. */
         Rolling
     }
 
@@ -50,19 +50,19 @@ public record StorageSpec(
         replacement = Objects.requireNonNullElse(replacement, Replacement.None);
     }
 
-    /** The class of the volume that holds the snapshots, or of the volume that holds the transaction log; null for the default. */
-    public String storageClassName(boolean ofLog) {
-        return ofLog && log != null ? log.storageClassName() : storageClassName;
+    /** The StorageClass of the snapshot volume or the transaction log volume; null for the cluster's default. */
+    public String storageClassName(boolean forLog) {
+        return forLog && log != null ? log.storageClassName() : storageClassName;
     }
 
-    /** The size, in bytes, of the volume that holds the snapshots, or of the volume that holds the transaction log. */
-    public long bytes(boolean ofLog) {
-        return Quantity.getAmountInBytes(Quantity.parse(size(ofLog))).longValue();
+    /** The size in bytes of the snapshot volume or the transaction log volume. */
+    public long bytes(boolean forLog) {
+        return Quantity.getAmountInBytes(Quantity.parse(size(forLog))).longValue();
     }
 
-    /** The same size as the spec has it, as a Kubernetes quantity. */
-    public String size(boolean ofLog) {
-        return ofLog && log != null && log.size() != null ? log.size() : size;
+    /** The size of the snapshot volume or the transaction log volume, as a Kubernetes quantity. */
+    public String size(boolean forLog) {
+        return forLog && log != null && log.size() != null ? log.size() : size;
     }
 
     /** The volume of the transaction log. */

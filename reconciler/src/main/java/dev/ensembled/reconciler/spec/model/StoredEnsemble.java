@@ -5,16 +5,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * An ensemble as the store has it: the accepted spec, and what is kept with it.
+ * An ensemble in the store: the accepted spec and the data that is stored with it.
  *
- * @param generation grows with each change of the spec
- * @param source from which the spec was accepted; empty if it did not come from a Git source of ensembled, and then the ensemble is never
- *     held, orphaned or removed
- * @param edited whether somebody changed the stored spec after its source wrote it
- * @param requests what people ask for in addition to the spec
- * @param status as it was reported last
- * @param labels of the resource
- * @param violations why the policy of the installation does not allow the spec; empty if it does
+ * @param generation increases with each change of the spec
+ * @param source the source from which the spec was accepted. Empty if the spec did not come from one of ensembled's Git
+ *     sources; such an ensemble is never held, orphaned or removed
+ * @param edited whether the stored spec was modified after its source wrote it
+ * @param requests the user's one-off requests
+ * @param status the last reported status
+ * @param labels the resource's labels
+ * @param violations why the installation's policy rejects the spec; empty if the policy allows it
  */
 public record StoredEnsemble(
         EnsembleId id,
@@ -53,22 +53,20 @@ public record StoredEnsemble(
         return spec.rollout().paused();
     }
 
-    /** Returns the ensemble with another spec of the same generation. */
-    public StoredEnsemble with(EnsembleSpec other) {
-        return new StoredEnsemble(id, other, generation, source, edited, requests, status, labels, violations);
+    /** Returns a copy with a different spec and the same generation. */
+    public StoredEnsemble with(EnsembleSpec newSpec) {
+        return new StoredEnsemble(id, newSpec, generation, source, edited, requests, status, labels, violations);
     }
 
-    /** Returns the ensemble with these requests. */
-    public StoredEnsemble with(Requests others) {
-        return new StoredEnsemble(id, spec, generation, source, edited, others, status, labels, violations);
+    public StoredEnsemble with(Requests newRequests) {
+        return new StoredEnsemble(id, spec, generation, source, edited, newRequests, status, labels, violations);
     }
 
-    /** Returns the ensemble with a status that was reported later. */
-    public StoredEnsemble with(EnsembleStatus later) {
-        return new StoredEnsemble(id, spec, generation, source, edited, requests, later, labels, violations);
+    public StoredEnsemble with(EnsembleStatus newStatus) {
+        return new StoredEnsemble(id, spec, generation, source, edited, requests, newStatus, labels, violations);
     }
 
-    /** Returns the ensemble as if its stored spec had been edited, so that its source writes it again. */
+    /** Returns a copy that is marked as edited, so that its source writes the spec again. */
     public StoredEnsemble asEdited() {
         return new StoredEnsemble(id, spec, generation, source, true, requests, status, labels, violations);
     }

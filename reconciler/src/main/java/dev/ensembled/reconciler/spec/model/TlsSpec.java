@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Encrypted connections of an ensemble.
+ * The TLS settings of an ensemble.
  *
- * @param client null if the servers have no port for encrypted connections of clients
+ * @param client null if the servers have no TLS port for clients
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -25,7 +25,7 @@ public record TlsSpec(
         @JsonPropertyDescription("Port for encrypted connections of clients; {} is enough. Requires the Secret"
                         + " <name>-client-tls with tls.crt and tls.key.")
                 ClientTls client) {
-    /** Settings of {@code config} by which the AdminServer uses TLS, with the certificate that the servers have for each other. */
+    /** The {@code config} keys that make the AdminServer use TLS. The AdminServer uses the quorum certificate. */
     public static final List<String> OF_ADMIN_SERVER = List.of("admin.forceHttps", "admin.portUnification");
 
     public TlsSpec {
@@ -37,7 +37,7 @@ public record TlsSpec(
         return client != null && client.required();
     }
 
-    /** The port at which servers accept encrypted connections of clients. */
+    /** The TLS port for clients. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     @ValidationRule(
             value = "!(self.port in [2181, 2182, 2888, 3888])",
@@ -57,7 +57,7 @@ public record TlsSpec(
                                     + " is connected to it.")
                     @Default("false")
                     Boolean required) {
-        /** The default, which is also that of ZooKeeper's documentation. */
+        /** The port that ZooKeeper's documentation uses. */
         public static final int DEFAULT_PORT = 2281;
 
         public ClientTls {
@@ -67,7 +67,7 @@ public record TlsSpec(
         }
     }
 
-    /** Whether clients present a certificate, by ZooKeeper's names in another case. */
+    /** Whether clients present a certificate. These are ZooKeeper's values, capitalized. */
     public enum Authentication {
         None,
         Want,

@@ -5,10 +5,11 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What can put a running ensemble at risk before it fails. Each sign has a condition, which the status contains only while there is a
- * finding. Every output that reports findings iterates over this table, so a new sign appears in all of them.
+ * The risks that can be detected in a running ensemble before it fails. Each sign has a condition, which is in the
+ * status only while there is a finding. Every output that reports findings iterates over this enum, so a new sign
+ * appears in all of them.
  *
- * <p>Causes come before their effects: a slow disk also causes elections and a backlog.
+ * <p>Causes are listed before their effects: a slow disk also causes elections and a backlog.
  */
 public enum VitalSign {
     CERTIFICATE(
@@ -51,7 +52,7 @@ public enum VitalSign {
         return notification;
     }
 
-    /** The constant message of the line in the daemon's log. */
+    /** The constant message in the daemon's log. */
     public String logMessage() {
         return logMessage;
     }

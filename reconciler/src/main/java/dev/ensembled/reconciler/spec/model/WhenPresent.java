@@ -7,8 +7,8 @@ import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import java.io.IOException;
 
 /**
- * Prepares the model of pods when a spec has a pod template, and not for each spec: it has some hundred classes, which take
- * a good part of the time of a command that reads one file.
+ * Loads Jackson's model of pods only when a spec has a pod template. That model has hundreds of classes, and loading
+ * them takes much of the time of a command that reads a single file.
  */
 final class WhenPresent extends JsonDeserializer<PodTemplateSpec> {
     @Override

@@ -15,7 +15,7 @@ import io.fabric8.kubernetes.model.annotation.ShortNames;
 import io.fabric8.kubernetes.model.annotation.Version;
 import java.util.Objects;
 
-/** The resource in the cluster and, without its status, the document in the repository. */
+/** The custom resource. Without its status, it is also the document in the Git repository. */
 @Group(ZooKeeperEnsemble.GROUP)
 @Version(ZooKeeperEnsemble.VERSION)
 @ShortNames("zke")
@@ -86,12 +86,13 @@ public class ZooKeeperEnsemble implements HasMetadata, Namespaced {
     public static final String VERSION = "v1beta1";
 
     /**
-     * The version before, with the same fields. Clients ask the API server for this one, because every definition that a cluster may
-     * have serves it: daemon, commands and definition can be upgraded, and taken back, in any order.
+     * The previous API version, with the same fields. The daemon and the CLI request this version from the API server,
+     * because every CRD version serves it. They therefore start under an older CRD, but that CRD prunes the status
+     * fields that it lacks, so the CRD must be upgraded first (docs/upgrade.md).
      */
     public static final String FORMER_VERSION = "v1alpha1";
 
-    /** What files and documents say. */
+    /** The {@code apiVersion} to write in files. */
     public static final String API_VERSION = GROUP + "/" + VERSION;
 
     public static final String KIND = "ZooKeeperEnsemble";

@@ -1,6 +1,6 @@
 package dev.ensembled.reconciler.spec.model;
 
-/** Ids of transactions as texts have them: in hexadecimal, with or without 0x. */
+/** Parses ZooKeeper transaction ids: hexadecimal, with or without 0x. */
 public final class Zxid {
     private Zxid() {}
 
