@@ -14,19 +14,18 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * Reads one commit after the other and parses only what has changed: a file with unchanged content is not parsed again.
- * When it has to stop early, it keeps what it has parsed, so that the next call continues from there. Confined to one
- * thread.
+ * Reads successive commits, and parses only the files whose content has changed. An interrupted read keeps what it has
+ * parsed, so the next call continues from there. Not thread-safe.
  */
 public final class CommitReader {
-    /** The maximum per daemon; each ensemble costs memory and requests to its servers. */
+    /** The maximum per daemon. Each ensemble costs memory, and requests to its servers. */
     public static final int MAX_ENSEMBLES = 2_000;
 
     /** The maximum number of documents that name an ensemble, valid or not. */
     static final int MAX_DOCUMENTS = 20_000;
 
     /**
-     * The maximum amount of text in the files that define ensembles: as objects they take several times as much memory.
+     * The maximum total length of the files that define ensembles. Parsed objects take several times as much memory.
      */
     public static final int MAX_SPEC_CHARACTERS = 8 * 1024 * 1024;
 
@@ -38,7 +37,7 @@ public final class CommitReader {
     private final SpecReader reader;
     private final Map<String, CachedFile> cache = new HashMap<>();
 
-    private record CachedFile(String digest, ParsedFile reading) {}
+    private record CachedFile(String digest, ParsedFile parsedFile) {}
 
     /** The result of reading a commit. */
     public sealed interface Result {}
@@ -56,51 +55,51 @@ public final class CommitReader {
      */
     public record TooLarge(String what) implements Result {}
 
-    /** Creates a commit reader that has not read any file yet. */
     public CommitReader(SpecReader reader) {
         this.reader = reader;
     }
 
     /**
-     * Reads all files; never throws because of their content.
+     * Reads all files. Invalid content never causes an exception.
      *
-     * @param keepReading asked before each file that has to be parsed; reading stops when it returns false
+     * @param keepReading called before each file is parsed; reading stops when it returns false
      */
     public Result read(List<SourceFile> files, BooleanSupplier keepReading) {
-        List<ParsedFile> readings = new ArrayList<>();
+        List<ParsedFile> parsedFiles = new ArrayList<>();
         Set<String> paths = new HashSet<>();
         int violations = 0;
         Size size = new Size();
         for (SourceFile file : files) {
-            Optional<ParsedFile> reading = read(file, keepReading);
-            if (reading.isEmpty()) {
+            Optional<ParsedFile> parsedFile = read(file, keepReading);
+            if (parsedFile.isEmpty()) {
                 return new Interrupted();
             }
-            ParsedFile bounded =
-                    violations < SpecReader.MAX_VIOLATIONS ? reading.get() : shortened(file, reading.get());
+            ParsedFile bounded = violations < SpecReader.MAX_VIOLATIONS
+                    ? parsedFile.get()
+                    : truncateViolations(file, parsedFile.get());
             violations += bounded.violations().size();
             if (size.exceededBy(file, bounded)) {
                 cache.clear();
                 return new TooLarge(LIMITS);
             }
-            readings.add(bounded);
+            parsedFiles.add(bounded);
             paths.add(file.path());
         }
         cache.keySet().retainAll(paths);
-        return new Complete(reader.combine(readings));
+        return new Complete(reader.combine(parsedFiles));
     }
 
-    /** What it costs to keep a commit in memory. */
+    /** Tracks the memory cost of a commit. */
     private static final class Size {
         private int documents;
         private int ensembles;
         private long characters;
 
-        boolean exceededBy(SourceFile file, ParsedFile reading) {
-            long valid = reading.named().stream()
-                    .filter(one -> one.resource().isPresent())
+        boolean exceededBy(SourceFile file, ParsedFile parsedFile) {
+            long valid = parsedFile.named().stream()
+                    .filter(document -> document.resource().isPresent())
                     .count();
-            documents += reading.named().size();
+            documents += parsedFile.named().size();
             ensembles += (int) valid;
             characters += valid == 0 ? 0 : file.text().length();
             return documents > MAX_DOCUMENTS || ensembles > MAX_ENSEMBLES || characters > MAX_SPEC_CHARACTERS;
@@ -109,22 +108,22 @@ public final class CommitReader {
 
     private Optional<ParsedFile> read(SourceFile file, BooleanSupplier keepReading) {
         String digest = digest(file);
-        CachedFile before = cache.get(file.path());
-        if (before != null && before.digest().equals(digest)) {
-            return Optional.of(before.reading());
+        CachedFile cached = cache.get(file.path());
+        if (cached != null && cached.digest().equals(digest)) {
+            return Optional.of(cached.parsedFile());
         }
         if (!keepReading.getAsBoolean()) {
             return Optional.empty();
         }
-        ParsedFile reading = reader.read(file);
-        cache.put(file.path(), new CachedFile(digest, reading));
-        return Optional.of(reading);
+        ParsedFile parsedFile = reader.read(file);
+        cache.put(file.path(), new CachedFile(digest, parsedFile));
+        return Optional.of(parsedFile);
     }
 
-    /** Also replaces the remembered reading, because memory grows with the number of files. */
-    private ParsedFile shortened(SourceFile file, ParsedFile reading) {
-        ParsedFile shorter = reading.withFirstViolation();
-        cache.computeIfPresent(file.path(), (path, before) -> new CachedFile(before.digest(), shorter));
+    /** Keeps only a file's first violation, in the cache too, because memory use grows with the number of files. */
+    private ParsedFile truncateViolations(SourceFile file, ParsedFile parsedFile) {
+        ParsedFile shorter = parsedFile.withFirstViolation();
+        cache.computeIfPresent(file.path(), (path, cached) -> new CachedFile(cached.digest(), shorter));
         return shorter;
     }
 

@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Reads one document: whether it is an ensemble, what it says, and its violations. */
+/** Reads one YAML document: decides whether it is an ensemble, validates it, and binds it to the resource. */
 final class DocumentReader {
     private static final List<String> API_VERSIONS =
             List.of(ZooKeeperEnsemble.API_VERSION, ZooKeeperEnsemble.GROUP + "/" + ZooKeeperEnsemble.FORMER_VERSION);
@@ -38,13 +38,13 @@ final class DocumentReader {
     private final Mirror mirror;
 
     /**
-     * The content of one document.
+     * The result of reading one document.
      *
-     * @param id the ensemble that the document names, as far as its name could be read
-     * @param location the location of the name, or of the document
-     * @param resource the ensemble, if it has no violations
-     * @param notes what people should know of the ensemble
-     * @param inDefaultNamespace whether the document names no namespace
+     * @param id the ensemble that the document names, if the name could be read
+     * @param location the location of the name, or else of the document
+     * @param resource the ensemble, if the document has no violations
+     * @param notes the warnings about the ensemble
+     * @param inDefaultNamespace whether the document omits the namespace
      */
     record Result(
             Optional<EnsembleId> id,
@@ -62,29 +62,29 @@ final class DocumentReader {
     }
 
     /**
-     * The ensembles in a document; none if it is of another kind or empty. Only documents of our kind can have
-     * violations, because repositories also hold the files of other tools.
+     * Returns the ensembles in a document; none if the document is empty or of a different kind. Only ensemble
+     * documents can have violations, because repositories also contain files for other tools.
      */
     List<Result> read(YamlDocument document, Findings findings) {
         Optional<YamlNode> root = document.root().filter(node -> !isNull(node));
         Optional<Mapping> mapping = root.filter(Mapping.class::isInstance).map(Mapping.class::cast);
-        boolean ours = mapping.filter(DocumentReader::isOurs).isPresent();
-        if (ours || (!document.problems().isEmpty() && KindDetector.isOurs(document.text()))) {
-            int before = findings.count();
+        boolean ensembleKind = mapping.filter(DocumentReader::isOurs).isPresent();
+        if (ensembleKind || (!document.problems().isEmpty() && KindDetector.isOurs(document.text()))) {
+            int violationsBefore = findings.count();
             document.problems()
                     .forEach(problem -> findings.violation(problem.location(), problem.path(), problem.message()));
-            return ours && document.complete()
-                    ? List.of(ensemble(mapping.get(), findings, before))
-                    : mapping.map(this::broken).stream().toList();
+            return ensembleKind && document.complete()
+                    ? List.of(readEnsemble(mapping.get(), findings, violationsBefore))
+                    : mapping.map(this::nameOnly).stream().toList();
         }
         List<Mapping> listed = root.stream()
                 .flatMap(DocumentReader::items)
                 .filter(DocumentReader::isOurs)
                 .toList();
         if (listed.isEmpty()) {
-            noteOther(document, findings);
+            noteIgnored(document, findings);
         }
-        return listed.stream().map(item -> listed(item, findings)).toList();
+        return listed.stream().map(item -> rejectListItem(item, findings)).toList();
     }
 
     private static boolean isNull(YamlNode node) {
@@ -99,8 +99,8 @@ final class DocumentReader {
                 || Suggestion.closest(kind, Set.of(ZooKeeperEnsemble.KIND)).isPresent();
     }
 
-    /** The reading of a document that cannot be read as a whole: only its name counts. */
-    private Result broken(Mapping root) {
+    /** The result for an unusable document, which contributes only its name. */
+    private Result nameOnly(Mapping root) {
         return new Result(
                 id(root),
                 location(root),
@@ -123,13 +123,13 @@ final class DocumentReader {
         return items.stream().filter(Mapping.class::isInstance).map(Mapping.class::cast);
     }
 
-    private Result listed(Mapping item, Findings findings) {
+    private Result rejectListItem(Mapping item, Findings findings) {
         findings.violation(
                 item.location(), "", "an ensemble in a list is not supported: write it as a separate document");
-        return broken(item);
+        return nameOnly(item);
     }
 
-    private static void noteOther(YamlDocument document, Findings findings) {
+    private static void noteIgnored(YamlDocument document, Findings findings) {
         Optional<YamlNode> root = document.root().filter(node -> !isNull(node));
         if (!document.complete()) {
             findings.note(
@@ -149,9 +149,9 @@ final class DocumentReader {
         }
     }
 
-    private Result ensemble(Mapping written, Findings findings, int before) {
+    private Result readEnsemble(Mapping original, Findings findings, int violationsBefore) {
         int notes = findings.notes().size();
-        Mapping root = FormerNames.replaced(written, findings);
+        Mapping root = FormerNames.replaced(original, findings);
         expect(root, "apiVersion", API_VERSIONS, findings);
         expect(root, "kind", List.of(ZooKeeperEnsemble.KIND), findings);
         root.fields().forEach((key, field) -> {
@@ -162,11 +162,12 @@ final class DocumentReader {
             }
         });
         new MetadataRule(policy, findings).check(root, defaultNamespace);
-        spec(root, findings);
-        invisible(root, "", findings);
+        checkSpec(root, findings);
+        explainInvisibleCharacters(root, "", findings);
         Optional<EnsembleId> id = id(root);
-        Optional<ZooKeeperEnsemble> resource =
-                findings.count() == before ? id.flatMap(name -> bind(root, name, findings)) : Optional.empty();
+        Optional<ZooKeeperEnsemble> resource = findings.count() == violationsBefore
+                ? id.flatMap(name -> bind(root, name, findings))
+                : Optional.empty();
         List<Violation> all = findings.notes();
         return new Result(
                 id,
@@ -176,28 +177,28 @@ final class DocumentReader {
                 namespace(root).isEmpty());
     }
 
-    /** A value that looks right is rejected or misread if it has a character that nobody sees. */
-    private static void invisible(YamlNode node, String path, Findings findings) {
+    /** Explains violations in values that look right but contain an invisible character. */
+    private static void explainInvisibleCharacters(YamlNode node, String path, Findings findings) {
         if (node instanceof Scalar scalar) {
             Characters.invisibleIn(scalar.text()).ifPresent(cause -> findings.cause(scalar.location(), path, cause));
         } else if (node instanceof Mapping mapping) {
             mapping.fields()
-                    .forEach((key, field) ->
-                            invisible(field.value(), below(path, (path.isEmpty() ? "" : ".") + key), findings));
+                    .forEach((key, field) -> explainInvisibleCharacters(
+                            field.value(), childPath(path, (path.isEmpty() ? "" : ".") + key), findings));
         } else if (node instanceof Sequence list) {
             for (int index = 0; index < list.items().size(); index++) {
-                invisible(list.items().get(index), below(path, "[" + index + "]"), findings);
+                explainInvisibleCharacters(list.items().get(index), childPath(path, "[" + index + "]"), findings);
             }
         }
     }
 
-    /** Long keys must not be copied for each of the values below them. */
-    private static String below(String path, String step) {
+    /** Truncates the path, so that a long key is not copied for every value below it. */
+    private static String childPath(String path, String step) {
         String whole = path + step;
         return whole.substring(0, Math.min(whole.length(), MAX_PATH_LENGTH));
     }
 
-    /** Requires one of the values; people are told the first. */
+    /** Requires one of the given values. The error message suggests only the first. */
     private static void expect(Mapping root, String field, List<String> values, Findings findings) {
         Optional<YamlNode> found = root.find(field);
         if (found.isEmpty() || !(found.get() instanceof Scalar scalar && values.contains(scalar.text()))) {
@@ -205,7 +206,7 @@ final class DocumentReader {
         }
     }
 
-    private void spec(Mapping root, Findings findings) {
+    private void checkSpec(Mapping root, Findings findings) {
         Optional<YamlNode> spec = root.find("spec").filter(node -> !isNull(node));
         if (spec.isEmpty()) {
             findings.violation(root.location(), "spec", "must be set, with at least version and voters");

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** The generated custom resource definition, as the only source of the fields that exist. */
+/** Loads the generated CRD, which is the single source of truth for the spec's fields. */
 public final class EnsembleSchema {
     /** The path on the class path; the build generates the file from {@link ZooKeeperEnsemble}. */
     static final String RESOURCE = "/META-INF/fabric8/zookeeperensembles.ensembled.dev-v1.yml";
@@ -26,8 +26,8 @@ public final class EnsembleSchema {
     private EnsembleSchema() {}
 
     /**
-     * The definition that a cluster gets: patched, with its columns in the order in which people read them, and with the former version,
-     * whose schema is the same.
+     * Returns the CRD to install. It is patched, has its printer columns in display order, and also serves the previous
+     * API version with the same schema.
      */
     public static CustomResourceDefinition definition() {
         JsonNode tree = tree();
@@ -35,17 +35,17 @@ public final class EnsembleSchema {
         CustomResourceDefinition definition = YAML.convertValue(tree, CustomResourceDefinition.class);
         CustomResourceDefinitionVersion version =
                 definition.getSpec().getVersions().get(0);
-        order(version);
+        orderColumns(version);
         omitDefaultPriorities(version);
-        CustomResourceDefinitionVersion former = new CustomResourceDefinitionVersionBuilder(version)
+        CustomResourceDefinitionVersion previous = new CustomResourceDefinitionVersionBuilder(version)
                 .withName(ZooKeeperEnsemble.FORMER_VERSION)
                 .withStorage(false)
                 .build();
-        definition.getSpec().setVersions(List.of(version, former));
+        definition.getSpec().setVersions(List.of(version, previous));
         return definition;
     }
 
-    /** The patched definition, before its columns are ordered. */
+    /** The patched CRD, before its columns are ordered. */
     private static JsonNode tree() {
         try (InputStream in = EnsembleSchema.class.getResourceAsStream(RESOURCE)) {
             if (in == null) {
@@ -62,7 +62,7 @@ public final class EnsembleSchema {
     }
 
     /** Reorders the columns: the generator sorts them by path, but the age is expected last. */
-    private static void order(CustomResourceDefinitionVersion version) {
+    private static void orderColumns(CustomResourceDefinitionVersion version) {
         List<CustomResourceColumnDefinition> columns = new ArrayList<>(version.getAdditionalPrinterColumns());
         columns.sort(Comparator.comparing(column -> column.getName().equals("Age")));
         version.setAdditionalPrinterColumns(columns);
@@ -75,7 +75,7 @@ public final class EnsembleSchema {
                 .forEach(column -> column.setPriority(null));
     }
 
-    /** The schema of a spec, extracted from the definition once. Callers must not change it. */
+    /** The spec's schema, extracted from the CRD once. Callers must not modify it. */
     public static FieldSchema spec() {
         return Spec.SCHEMA;
     }

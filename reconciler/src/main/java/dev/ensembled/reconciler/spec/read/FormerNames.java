@@ -9,10 +9,12 @@ import dev.ensembled.reconciler.spec.yaml.YamlNode.Mapping;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Reads fields by the names that they had in earlier versions, so that files, manifests and stored resources go on to work. */
+/**
+ * Supports the deprecated names of renamed fields, so that existing files, manifests and stored resources keep working.
+ */
 public final class FormerNames {
-    /** The present name of each field, by the path that it had. */
-    private static final Map<String, String> PRESENT = Map.of(
+    /** Maps the old path of each renamed field to its current name. */
+    private static final Map<String, String> CURRENT_NAMES = Map.of(
             "spec.deletion", "deletionPolicy",
             "spec.storage.deletion", "deletionPolicy",
             "spec.rollout.memberTimeout", "progressDeadline");
@@ -20,8 +22,8 @@ public final class FormerNames {
     private FormerNames() {}
 
     /**
-     * Returns the document of an ensemble with present names, and notes them. Where a field has both names, the former one is an unknown
-     * field.
+     * Returns the document with current field names, and warns about each deprecated name. If both names are set, the
+     * deprecated name is left to be reported as an unknown field.
      */
     static Mapping replaced(Mapping root, Findings findings) {
         return replaced(root, "", findings);
@@ -31,12 +33,12 @@ public final class FormerNames {
         Map<String, Field> fields = new LinkedHashMap<>();
         mapping.fields().forEach((key, field) -> {
             String path = prefix + key;
-            String name = PRESENT.getOrDefault(path, key);
+            String name = CURRENT_NAMES.getOrDefault(path, key);
             if (!name.equals(key) && !mapping.fields().containsKey(name)) {
                 findings.note(field.key(), path, "is the deprecated name of " + prefix + name + ": rename it");
                 fields.put(name, field);
             } else if (field.value() instanceof Mapping nested
-                    && PRESENT.keySet().stream().anyMatch(former -> former.startsWith(path + "."))) {
+                    && CURRENT_NAMES.keySet().stream().anyMatch(oldPath -> oldPath.startsWith(path + "."))) {
                 fields.put(key, new Field(field.key(), replaced(nested, path + ".", findings)));
             } else {
                 fields.put(key, field);
@@ -46,30 +48,31 @@ public final class FormerNames {
     }
 
     /**
-     * Adds the former names to the schema of the resource: an API server refuses or removes what its schema does not have. The present
-     * names lose their defaults, so that a value which is there was written by somebody; the daemon has the same defaults.
+     * Adds the deprecated names to the CRD's schema, because the API server rejects or prunes unknown fields. Also
+     * removes the schema defaults of the current names, so that a stored value is always one that a user wrote. The
+     * daemon applies the same defaults itself.
      */
     static void addTo(ObjectNode schema) {
-        PRESENT.forEach((path, name) -> {
-            JsonPointer former = JsonPointer.compile("/properties/" + path.replace(".", "/properties/"));
-            ObjectNode fields = (ObjectNode) schema.at(former.head());
+        CURRENT_NAMES.forEach((path, name) -> {
+            JsonPointer oldPath = JsonPointer.compile("/properties/" + path.replace(".", "/properties/"));
+            ObjectNode fields = (ObjectNode) schema.at(oldPath.head());
             ObjectNode field = (ObjectNode) fields.get(name);
             field.remove("default");
-            if (schema.at(former.head().head()).path("default") instanceof ObjectNode defaults) {
+            if (schema.at(oldPath.head().head()).path("default") instanceof ObjectNode defaults) {
                 defaults.remove(name);
             }
             fields.set(
-                    former.last().getMatchingProperty(),
+                    oldPath.last().getMatchingProperty(),
                     field.deepCopy().put("description", "Former name of " + name + ", read where that is not set."));
         });
     }
 
-    /** Gives the fields of a stored resource their present names, unless it has both. */
+    /** Renames the deprecated fields of a stored resource. If both names are set, the current name wins. */
     public static void replaceIn(ObjectNode resource) {
-        PRESENT.forEach((path, name) -> {
-            JsonPointer former = JsonPointer.compile("/" + path.replace('.', '/'));
-            if (resource.at(former.head()) instanceof ObjectNode fields) {
-                JsonNode value = fields.remove(former.last().getMatchingProperty());
+        CURRENT_NAMES.forEach((path, name) -> {
+            JsonPointer oldPath = JsonPointer.compile("/" + path.replace('.', '/'));
+            if (resource.at(oldPath.head()) instanceof ObjectNode fields) {
+                JsonNode value = fields.remove(oldPath.last().getMatchingProperty());
                 if (value != null && !fields.has(name)) {
                     fields.set(name, value);
                 }

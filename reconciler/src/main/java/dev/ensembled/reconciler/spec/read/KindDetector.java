@@ -8,18 +8,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Decides whether a text that is not read as an ensemble mentions one. It is the only place that decides this, for
- * files that cannot be parsed and for leftovers of an ensemble in files of other kinds.
+ * Detects an ensemble in text that is not read as one: unparsable files, and leftovers of an ensemble in other files.
+ * No other class makes this decision.
  *
- * <p>There are two questions about such a text, because a text may contain an ensemble without being an ensemble (a definition, a
- * ConfigMap with an example):
+ * <p>A text can contain an ensemble without being one, such as the CRD or a ConfigMap with an example. There are
+ * therefore two checks:
  *
  * <ul>
- *   <li>{@link #isOurs}: a line of the document itself, not of content nested in it, gives our kind or group.
- *   <li>{@link #mention}: our kind or group is given anywhere, in any wrapper, quoting or comment.
+ *   <li>{@link #isOurs}: a top-level line of the document declares our kind or API group.
+ *   <li>{@link #mention}: our kind or API group is declared anywhere, even in nested, quoted or commented text.
  * </ul>
  *
- * Takes time in proportion to the length of the text.
+ * <p>Both run in linear time.
  */
 final class KindDetector {
     private static final String VALUE =
@@ -34,7 +34,7 @@ final class KindDetector {
 
     private KindDetector() {}
 
-    /** Whether a file may have an ensemble, well written or not: otherwise it need not be parsed to know that it has none. */
+    /** Whether a file might contain an ensemble, valid or not. If not, the file need not be parsed. */
     static boolean isPossible(String text) {
         return text.contains(ZooKeeperEnsemble.GROUP + "/")
                 || KIND.matcher(text).results().anyMatch(kind -> Suggestion.closest(
@@ -42,7 +42,7 @@ final class KindDetector {
                         .isPresent());
     }
 
-    /** Whether a document declares itself to be of our kind or group, as far as its text shows. */
+    /** Whether the text of a document declares our kind or API group at the top level. */
     static boolean isOurs(String text) {
         String document = START.matcher(text).replaceFirst("");
         Matcher first = FIRST.matcher(document);
@@ -61,7 +61,7 @@ final class KindDetector {
         return false;
     }
 
-    /** The offset at which a text gives our kind or group as the kind of a resource, its own or a nested one. */
+    /** Returns the offset at which the text declares our kind or API group, at any nesting level. */
     static OptionalInt mention(String text) {
         Matcher matcher = ANYWHERE.matcher(text);
         return matcher.find() ? OptionalInt.of(matcher.start()) : OptionalInt.empty();

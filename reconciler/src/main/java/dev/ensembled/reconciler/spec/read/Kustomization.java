@@ -17,21 +17,21 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What a kustomization would change in the files that it lists. It changes nothing for ensembles, since their files are read
- * as they are, and its author does not expect that.
+ * The changes that a kustomization would make to the files that it lists. ensembled reads ensemble files as they are,
+ * so these changes have no effect, which the author needs to be warned about.
  *
  * @param path the path of the kustomization
- * @param resources the paths of the files and directories that it lists
- * @param namespace the namespace into which it would put them
- * @param others the names of its other fields that would change them
+ * @param resources the paths of the listed files and directories
+ * @param namespace the namespace that the kustomization would set
+ * @param transformingFields the names of its other fields that would change resources
  */
-record Kustomization(String path, List<String> resources, Optional<String> namespace, List<String> others) {
+record Kustomization(String path, List<String> resources, Optional<String> namespace, List<String> transformingFields) {
     static final String REMEDY =
             "ensembled does not run Kustomize: commit the output of kubectl kustomize to a directory that"
                     + " ensembled follows, and keep bases and overlays outside of it"
                     + " (docs/git.md#share-settings-between-environments)";
 
-    private static final List<String> CHANGING = List.of(
+    private static final List<String> TRANSFORMING_FIELDS = List.of(
             "namePrefix",
             "nameSuffix",
             "patches",
@@ -44,7 +44,7 @@ record Kustomization(String path, List<String> resources, Optional<String> names
             "replacements",
             "transformers");
 
-    /** The kustomization in a file; empty if the file is none. */
+    /** Reads the kustomization in a file; empty if the file is not a kustomization. */
     static Optional<Kustomization> of(String path, List<YamlDocument> documents) {
         return documents.stream()
                 .filter(document -> SpecFileName.isKustomization(path))
@@ -64,20 +64,23 @@ record Kustomization(String path, List<String> resources, Optional<String> names
                         .flatMap(item -> RelativePath.resolve(path, item).stream())
                         .toList(),
                 root.scalar("namespace").map(Scalar::text),
-                CHANGING.stream().filter(field -> root.find(field).isPresent()).toList());
+                TRANSFORMING_FIELDS.stream()
+                        .filter(field -> root.find(field).isPresent())
+                        .toList());
     }
 
-    /** The kustomizations of a commit by the paths of the files and directories that they list. */
+    /** Indexes the kustomizations of a commit by the files and directories that they list. */
     static Map<String, List<Kustomization>> byResource(List<ParsedFile> files) {
         Map<String, List<Kustomization>> byResource = new HashMap<>();
-        files.stream().flatMap(file -> file.kustomization().stream()).forEach(one -> one.resources()
-                .forEach(resource -> byResource
+        files.stream()
+                .flatMap(file -> file.kustomization().stream())
+                .forEach(kustomization -> kustomization.resources().forEach(resource -> byResource
                         .computeIfAbsent(resource, path -> new ArrayList<>())
-                        .add(one)));
+                        .add(kustomization)));
         return byResource;
     }
 
-    /** The notes of an ensemble whose file is listed, alone or with a directory that contains it. */
+    /** Returns the warnings for an ensemble whose file, or one of its parent directories, is listed. */
     static List<Violation> notes(
             Map<String, List<Kustomization>> byResource, String file, EnsembleId id, DocumentReader.Result ensemble) {
         Set<Kustomization> listing = new LinkedHashSet<>();
@@ -85,21 +88,22 @@ record Kustomization(String path, List<String> resources, Optional<String> names
             listing.addAll(byResource.getOrDefault(path, List.of()));
         }
         Findings findings = new Findings(file);
-        listing.forEach(one -> one.note(id, ensemble.location(), findings));
+        listing.forEach(kustomization -> kustomization.note(id, ensemble.location(), findings));
         return findings.notes();
     }
 
     private void note(EnsembleId id, Location location, Findings findings) {
-        Optional<String> other = namespace.filter(name -> !name.equals(id.namespace()));
-        List<String> fields = new ArrayList<>(others);
-        other.ifPresent(name -> fields.add(0, "namespace"));
+        Optional<String> ignoredNamespace = namespace.filter(name -> !name.equals(id.namespace()));
+        List<String> fields = new ArrayList<>(transformingFields);
+        ignoredNamespace.ifPresent(name -> fields.add(0, "namespace"));
         if (!fields.isEmpty()) {
             findings.note(
                     location,
-                    other.isPresent() ? "metadata.namespace" : "metadata",
+                    ignoredNamespace.isPresent() ? "metadata.namespace" : "metadata",
                     String.join(", ", fields) + " in " + path + " has no effect on the ensemble " + id
                             + ", because ensembled does not run kustomize: "
-                            + other.map(name -> "set metadata.namespace to " + name + " here")
+                            + ignoredNamespace
+                                    .map(name -> "set metadata.namespace to " + name + " here")
                                     .orElse("write the result into this file"));
         }
     }

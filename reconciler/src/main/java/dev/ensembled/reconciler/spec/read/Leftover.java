@@ -9,18 +9,18 @@ import java.util.OptionalInt;
 import java.util.regex.Pattern;
 
 /**
- * Finds leftovers of an ensemble that no file defines any longer, in files of any name and kind. The removal of the
- * ensemble waits for them, because such text may be the ensemble in another wrapper. A leftover is
+ * Searches files of any name and kind for leftovers of an ensemble that is no longer defined. A leftover blocks the
+ * ensemble's removal, because it may be the same ensemble in a different wrapper. A leftover is either of:
  *
  * <ol>
- *   <li>a text that mentions our kind ({@link KindDetector}) and the ensemble's name, or that leaves names to a template or
- *       to encryption, even in a comment; in a document that names another ensemble, or defines our kind, only the
- *       comments count;
- *   <li>a file that cannot be read and is named like the file that defined the ensemble.
+ *   <li>Text, even in a comment, that mentions our kind ({@link KindDetector}) and either contains the ensemble's name
+ *       or has templated or encrypted names. In a document that names a different ensemble, and in our CRD, only the
+ *       comments count.
+ *   <li>An unreadable file whose name resembles the file that defined the ensemble.
  * </ol>
  *
  * @param id the ensemble
- * @param path the file that defined it
+ * @param path the file that defined the ensemble
  */
 public record Leftover(EnsembleId id, String path) {
 
@@ -37,10 +37,7 @@ public record Leftover(EnsembleId id, String path) {
                         + " defined, but defines no ensemble"));
     }
 
-    /**
-     * The violation for a file whose content cannot be read; empty if its name is not like that of the ensemble or of
-     * its file.
-     */
+    /** The violation for an unreadable file; empty unless its name resembles the ensemble's name or file name. */
     public Optional<Violation> unseen(String file) {
         String name = file.substring(file.lastIndexOf('/') + 1).toLowerCase(Locale.ROOT);
         String pathName = path.substring(path.lastIndexOf('/') + 1).toLowerCase(Locale.ROOT);
@@ -60,13 +57,13 @@ public record Leftover(EnsembleId id, String path) {
         return violation(file, 1, "is no longer a directory, and " + path + " in it defined the ensemble " + id);
     }
 
-    private Violation violation(String file, int line, String what) {
+    private Violation violation(String file, int line, String problem) {
         return new Violation(
                 file,
                 line,
                 1,
                 "",
-                what
+                problem
                         + ". The ensemble is not removed until this is resolved: to keep the ensemble, define it in a YAML file"
                         + " again; to remove it, also remove this text or file");
     }

@@ -6,24 +6,27 @@ import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import java.util.Optional;
 
 /**
- * Where an installation gets ZooKeeper's image. It is written into each spec that is read, as if its file said so: plans, approvals and
- * restarts then treat a change of the mirror like any other change of the spec.
+ * The registry mirror from which an installation pulls the ZooKeeper image. The mirror is written into each spec as it
+ * is read, so plans, approvals and restarts treat a change of mirror like any other spec change.
  *
- * @param repository of the image of specs without {@code image}; empty for Docker Hub
- * @param pullSecret is added to the pull secrets of every spec
+ * @param repository the image repository for specs without {@code image}; empty for Docker Hub
+ * @param pullSecret a Secret to add to the image pull secrets of every spec
  */
 public record Mirror(Optional<String> repository, Optional<String> pullSecret) {
     public static final Mirror NONE = new Mirror(Optional.empty(), Optional.empty());
 
     private static final int MAX_NAME = 253;
 
-    /** A variable with an empty value names nothing. */
+    /** Treats a blank setting as unset. */
     public Mirror {
         repository = repository.map(String::strip).filter(text -> !text.isEmpty());
         pullSecret = pullSecret.map(String::strip).filter(text -> !text.isEmpty());
     }
 
-    /** What is wrong with these settings; then they must not be used. The values are not repeated, since they may be a pasted password. */
+    /**
+     * Returns why these settings are invalid, if they are. The message omits the values, which may contain a pasted
+     * password.
+     */
     public Optional<String> problem() {
         if (!repository
                 .map(name -> matches(name + ":tag", EnsembleSpec.IMAGE_PATTERN))
@@ -40,7 +43,7 @@ public record Mirror(Optional<String> repository, Optional<String> pullSecret) {
         return text.length() <= MAX_NAME && text.matches(pattern);
     }
 
-    /** Completes a valid spec. */
+    /** Adds the image and the pull secret to a valid spec. */
     void putInto(ObjectNode spec) {
         repository.ifPresent(name -> spec.putIfAbsent(
                 "image", spec.textNode(name + ":" + spec.path("version").asText())));

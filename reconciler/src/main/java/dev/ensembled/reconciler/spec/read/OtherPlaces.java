@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The places of fields that people know by another name or on another level, from charts, other operators and Kubernetes itself. */
+/** Suggests the right field for names that users know from Helm charts, other operators and Kubernetes itself. */
 final class OtherPlaces {
     private static final String HEAP = "jvm.heap";
     private static final String OPTIONS = "jvm.options";
@@ -22,7 +22,7 @@ final class OtherPlaces {
     private static final String DESTINATION =
             "backup.destination: the name of one of the daemon's destinations (docs/backups.md#destinations)";
 
-    /** By the path in the spec. */
+    /** Maps the path of an unknown field to the field to use instead. */
     private static final Map<String, String> PLACES = Map.ofEntries(
             entry("annotations", METADATA),
             entry("auth", "credentials.users"),
@@ -82,9 +82,9 @@ final class OtherPlaces {
             entry("users", "credentials.users"),
             entry("volumeClaimTemplates", "storage"));
 
-    private static final Set<String> OF_CONTAINER = Set.of("env", "imagePullPolicy", "resources", "volumeMounts");
+    private static final Set<String> CONTAINER_FIELDS = Set.of("env", "imagePullPolicy", "resources", "volumeMounts");
 
-    private static final Set<String> OF_POD = Set.of(
+    private static final Set<String> POD_FIELDS = Set.of(
             "affinity",
             "containers",
             "imagePullSecrets",
@@ -102,16 +102,16 @@ final class OtherPlaces {
 
     private OtherPlaces() {}
 
-    /** Returns where an unknown field belongs, as the path in the spec; empty if its name does not say it. */
+    /** Returns the spec path at which an unknown field belongs; empty if there is no suggestion. */
     static Optional<String> of(String path) {
         if (PLACES.containsKey(path)) {
             return Optional.of(PLACES.get(path));
         }
         String name = path.substring(path.lastIndexOf('.') + 1);
-        if (OF_POD.contains(name)) {
+        if (POD_FIELDS.contains(name)) {
             return Optional.of("podTemplate.spec." + name);
         }
-        if (OF_CONTAINER.contains(name)) {
+        if (CONTAINER_FIELDS.contains(name)) {
             return Optional.of("podTemplate.spec.containers: [{name: zookeeper, " + name + ": ...}]");
         }
         if (path.endsWith("Selector." + name)) {

@@ -10,16 +10,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The content of all files of one commit.
+ * The result of reading all files of one commit.
  *
  * @param ensembles every valid ensemble, with the file that contains it
  * @param violations all violations, ordered by file and location
- * @param invalid ids of ensembles that the files name but whose documents were refused, as far as the names could be
- *     read
- * @param invalidPaths files with at least one violation: what they would have said of other ensembles is unknown
- * @param notes what people should know of valid ensembles, and after that what was left out, such as documents of other
- *     kinds, which names no field
- * @param files every file, and whether it has any content
+ * @param invalid the ids of ensembles whose documents were rejected, where the names could be read
+ * @param invalidPaths the files with at least one violation; they may define further ensembles that are unknown
+ * @param notes the warnings about valid ensembles, followed by notes about ignored content, such as documents of other
+ *     kinds. The latter name no field
+ * @param files maps each file to whether it has any content
  */
 public record ParsedCommit(
         List<Found> ensembles,
@@ -37,7 +36,7 @@ public record ParsedCommit(
         files = Map.copyOf(files);
     }
 
-    /** The same content with more violations and notes, which come before the others. */
+    /** Returns a copy with the given violations and notes prepended. */
     public ParsedCommit with(List<Violation> moreViolations, List<Violation> moreNotes) {
         return new ParsedCommit(
                 ensembles,
@@ -52,8 +51,8 @@ public record ParsedCommit(
     /**
      * One valid ensemble.
      *
-     * @param notes what people should know of it
-     * @param inDefaultNamespace whether the document names no namespace, so that the installation decides it
+     * @param notes the warnings about the ensemble
+     * @param inDefaultNamespace whether the document omits the namespace, so that the installation's default applies
      */
     public record Found(ZooKeeperEnsemble resource, String path, List<Violation> notes, boolean inDefaultNamespace) {
         public Found {

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The reading of one file by itself, independent of the rest of its commit.
+ * The result of reading one file, independent of the rest of its commit.
  *
  * @param hasContent whether the file has any content
  * @param violations the violations, limited in number and length
  * @param named the documents that name an ensemble
- * @param kustomization present if the file is one
- * @param references the paths by which the file may lead to patches
+ * @param kustomization present if the file is a kustomization
+ * @param references the paths in the file that may lead to patches
  * @param context see {@link SourceFile#context()}
  */
 record ParsedFile(
@@ -31,7 +31,7 @@ record ParsedFile(
         named = List.copyOf(named);
     }
 
-    /** The same reading with only the first violation, for a commit that has very many. */
+    /** Returns a copy with only the first violation, for a commit that has too many. */
     ParsedFile withFirstViolation() {
         if (violations.size() <= 1) {
             return this;
@@ -47,8 +47,9 @@ record ParsedFile(
     }
 
     /**
-     * The reading of this file as a patch. If the patch is about ensembles, one violation replaces all findings, since they would
-     * advise to complete it. The ensembles keep their names, so that they are held.
+     * Returns the result for a file that is used as a patch. If the patch targets ensembles, a single violation
+     * replaces all findings, which would otherwise advise the user to complete the spec. The ensembles keep their ids,
+     * so that they are held.
      */
     ParsedFile asPatch(Patches.Use use) {
         if (context || (named.isEmpty() && violations.isEmpty() && !use.targetsEnsembles())) {
@@ -60,8 +61,8 @@ record ParsedFile(
                 "",
                 "this file is a patch of " + use.kustomization() + ", not a whole spec, and " + Kustomization.REMEDY);
         List<DocumentReader.Result> rejected = named.stream()
-                .map(one -> new DocumentReader.Result(
-                        one.id(), one.location(), Optional.empty(), List.of(), one.inDefaultNamespace()))
+                .map(document -> new DocumentReader.Result(
+                        document.id(), document.location(), Optional.empty(), List.of(), document.inDefaultNamespace()))
                 .toList();
         return new ParsedFile(
                 path, hasContent, findings.violations(), List.of(), rejected, kustomization, references, false);

@@ -26,12 +26,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Finds the files that kustomizations use as patches. A patch can look like a whole spec, and would then run without the settings
- * of its base. Only the references are followed; no patch is applied.
+ * Finds the files that kustomizations use as patches. A patch can look like a complete spec, and would then run without
+ * the settings of its base. This class only follows references, and applies no patch.
  *
- * <p>A kustomization names a patch in {@code patches}, {@code patchesStrategicMerge} or {@code patchesJson6902}, or in the
- * configuration of a built-in patch transformer. Its {@code transformers} has that inline, in a file, or among the resources of a
- * directory. In each case, the path is relative to the kustomization. A component is a kustomization of another kind.
+ * <p>A kustomization lists patches in {@code patches}, {@code patchesStrategicMerge} or {@code patchesJson6902}, or in
+ * the configuration of a built-in patch transformer. That configuration appears under {@code transformers}: inline, as
+ * a file, or as a resource of a directory. In each case, the patch's path is relative to the kustomization. A Kustomize
+ * component is treated as a kustomization.
  */
 public final class Patches {
     private static final Set<String> TRANSFORMERS =
@@ -50,21 +51,21 @@ public final class Patches {
     /**
      * The use of a file as a patch.
      *
-     * @param kustomization the path of the kustomization that uses it
-     * @param targetsEnsembles whether its target is our kind, which a JSON patch does not say itself
+     * @param kustomization the path of the kustomization that uses the file
+     * @param targetsEnsembles whether the kustomization targets our kind; a JSON patch does not name its target itself
      */
     public record Use(String kustomization, boolean targetsEnsembles) {}
 
-    /** A patch, by its path as it is written. */
+    /** A reference to a patch, with the path as written. */
     record Patch(String path, boolean targetsEnsembles) {}
 
-    /** The paths in one kustomization, or in one file with transformers, as they are written. */
+    /** The paths, as written, in one kustomization or transformer file. */
     record References(List<Patch> patches, List<String> transformers, List<String> resources) {
         static final References NONE = new References(List.of(), List.of(), List.of());
 
         static References of(String path, List<YamlDocument> documents) {
             if (!SpecFileName.isKustomization(path)) {
-                return new References(ofTransformers(documents).toList(), List.of(), List.of());
+                return new References(patchesInTransformers(documents).toList(), List.of(), List.of());
             }
             List<YamlNode> roots = roots(documents).toList();
             List<String> transformers =
@@ -73,9 +74,9 @@ public final class Patches {
                     .flatMap(Patches::patches);
             Stream<Patch> inline = transformers.stream()
                     .filter(Patches::mentionsTransformer)
-                    .flatMap(text -> ofTransformers(YamlText.read(text)));
+                    .flatMap(text -> patchesInTransformers(YamlText.read(text)));
             return new References(
-                    Stream.of(own, inline, documents.stream().flatMap(Patches::ofBroken))
+                    Stream.of(own, inline, documents.stream().flatMap(Patches::patchesInBrokenYaml))
                             .flatMap(Function.identity())
                             .distinct()
                             .toList(),
@@ -88,7 +89,7 @@ public final class Patches {
         this.files = files;
     }
 
-    /** Returns the patches that the kustomizations among the files use, by their paths. */
+    /** Returns the patches that the kustomizations among the files use, keyed by path. */
     public static Map<String, Use> in(Collection<SourceFile> files) {
         Map<String, String> texts = new HashMap<>();
         files.forEach(file -> texts.put(file.path(), file.text()));
@@ -96,9 +97,9 @@ public final class Patches {
     }
 
     /**
-     * Returns the patches that the kustomizations among the paths use.
+     * Returns the patches that the kustomizations among the paths use, keyed by path.
      *
-     * @param texts returns the text of any file; an empty one if there is no such file
+     * @param texts returns a file's text, or an empty string if the file does not exist
      */
     public static Map<String, Use> in(Collection<String> paths, Function<String, String> texts) {
         Map<String, References> read = new HashMap<>();
@@ -131,18 +132,18 @@ public final class Patches {
     }
 
     private void followTransformers(String kustomization) {
-        Deque<String> open = new ArrayDeque<>(
+        Deque<String> pending = new ArrayDeque<>(
                 resolved(kustomization, files.apply(kustomization).transformers()));
         Set<String> seen = new HashSet<>();
-        while (!open.isEmpty() && steps < MAX_STEPS) {
-            String path = open.remove();
+        while (!pending.isEmpty() && steps < MAX_STEPS) {
+            String path = pending.remove();
             if (seen.add(path)) {
                 List<Patch> patches = files.apply(path).patches();
                 add(kustomization, patches);
                 steps += 1 + patches.size();
-                for (String inside : SpecFileName.kustomizationsIn(path)) {
-                    List<String> resources = files.apply(inside).resources();
-                    open.addAll(resolved(inside, resources));
+                for (String nested : SpecFileName.kustomizationsIn(path)) {
+                    List<String> resources = files.apply(nested).resources();
+                    pending.addAll(resolved(nested, resources));
                     steps += resources.size();
                 }
             }
@@ -164,10 +165,11 @@ public final class Patches {
     }
 
     /**
-     * A typo in a kustomization must not turn its patches into specs. So if it is not read in full, each YAML file that the lines
-     * of a field with patches mention counts. This also covers merge keys, which Kustomize accepts.
+     * A typo in a kustomization must not turn its patches into specs. If a kustomization has YAML errors, every YAML
+     * file name within a {@code patches*} field therefore counts as a patch. This also covers merge keys, which
+     * Kustomize accepts.
      */
-    private static Stream<Patch> ofBroken(YamlDocument document) {
+    private static Stream<Patch> patchesInBrokenYaml(YamlDocument document) {
         if (document.problems().isEmpty()) {
             return Stream.empty();
         }
@@ -189,20 +191,20 @@ public final class Patches {
         return patches.stream();
     }
 
-    private static Stream<Patch> ofTransformers(List<YamlDocument> documents) {
+    private static Stream<Patch> patchesInTransformers(List<YamlDocument> documents) {
         return roots(documents)
                 .filter(root -> texts(Stream.of(root), "kind").anyMatch(TRANSFORMERS::contains))
                 .flatMap(Patches::patches);
     }
 
-    /** An entry is a path, or a mapping with paths. The text of an inline patch is taken for a path, which no file has. */
+    /** An entry is a path, or a mapping with paths. An inline patch is treated as a path, and matches no file. */
     private static Stream<Patch> patches(YamlNode entry) {
         if (entry instanceof Scalar path) {
             return Stream.of(new Patch(path.text(), false));
         }
-        boolean ours = texts(values(Stream.of(entry), "target"), "kind", "group")
+        boolean targetsEnsembles = texts(values(Stream.of(entry), "target"), "kind", "group")
                 .anyMatch(text -> text.equals(ZooKeeperEnsemble.KIND) || text.equals(ZooKeeperEnsemble.GROUP));
-        return texts(Stream.of(entry), "path", "paths").map(path -> new Patch(path, ours));
+        return texts(Stream.of(entry), "path", "paths").map(path -> new Patch(path, targetsEnsembles));
     }
 
     private static Stream<YamlNode> roots(List<YamlDocument> documents) {
@@ -213,7 +215,7 @@ public final class Patches {
         return values(nodes, keys).filter(Scalar.class::isInstance).map(value -> ((Scalar) value).text());
     }
 
-    /** The values of fields, and of a list its items. Kustomize ignores the case of keys. */
+    /** Returns the values of the given fields, with lists flattened. Kustomize ignores the case of keys. */
     private static Stream<YamlNode> values(Stream<YamlNode> nodes, String... keys) {
         return nodes.filter(Mapping.class::isInstance)
                 .flatMap(node -> ((Mapping) node).fields().entrySet().stream())

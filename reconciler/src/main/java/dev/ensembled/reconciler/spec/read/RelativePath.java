@@ -5,11 +5,11 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
-/** Resolves a path that a file of a commit names, such as the target of a symbolic link, without reading the commit. */
+/** Resolves a path that appears in a file, such as the target of a symbolic link, without reading the commit. */
 public final class RelativePath {
     private RelativePath() {}
 
-    /** The path from the repository's root, "" for the root itself; no value if it leads out of the repository. */
+    /** Returns the path from the repository's root, or "" for the root itself; empty if it leaves the repository. */
     public static Optional<String> resolve(String file, String target) {
         if (target.startsWith("/") || target.indexOf('\0') >= 0) {
             return Optional.empty();

@@ -22,7 +22,7 @@ import dev.ensembled.reconciler.spec.yaml.YamlNode.Sequence;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.math.BigInteger;
 
-/** Converts a document without violations into the resource. */
+/** Converts a valid document into the resource. */
 final class ResourceBinding {
     private static final ObjectMapper MAPPER = JsonMapper.builder()
             .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
@@ -32,35 +32,35 @@ final class ResourceBinding {
     private ResourceBinding() {}
 
     /**
-     * The resource, in its namespace.
+     * Returns the resource with its namespace set.
      *
-     * @throws JsonProcessingException if the model refuses what the checks accepted
+     * @throws JsonProcessingException if the model rejects a document that passed validation
      */
     static ZooKeeperEnsemble bind(Mapping root, EnsembleId id, Mirror mirror) throws JsonProcessingException {
         ObjectNode tree = object(root);
         ((ObjectNode) tree.get("metadata")).put("namespace", id.namespace());
         root.mapping("spec", "config").ifPresent(config -> ((ObjectNode) tree.get("spec"))
-                .set("config", literally(config, root.mapping("spec").orElseThrow())));
+                .set("config", verbatimConfig(config, root.mapping("spec").orElseThrow())));
         root.mapping("spec").ifPresent(spec -> unset(spec, (ObjectNode) tree.get("spec")));
         mirror.putInto((ObjectNode) tree.get("spec"));
-        // Part by part, because a file has no status, and its model takes time to load.
+        // Bind metadata and spec separately: a file has no status, and the status model is slow to load.
         ZooKeeperEnsemble resource = new ZooKeeperEnsemble();
         resource.setMetadata(MAPPER.treeToValue(tree.get("metadata"), ObjectMeta.class));
         resource.setSpec(MAPPER.treeToValue(tree.get("spec"), EnsembleSpec.class));
         return resource;
     }
 
-    /**
-     * Adds a field that lists the defaults of the pod template that nulls remove, because the model cannot hold nulls.
-     */
+    /** Lists the pod template defaults that the file removes with nulls, because the model cannot represent nulls. */
     private static void unset(Mapping spec, ObjectNode tree) {
         ArrayNode paths = NODES.arrayNode();
         NullFields.unset(spec).forEach(paths::add);
         tree.set(NullFields.FIELD, paths);
     }
 
-    /** Keeps numbers with the digits as they were written, such as a trailing zero, and drops what repeats a value of ensembled. */
-    private static ObjectNode literally(Mapping config, Mapping spec) {
+    /**
+     * Keeps numbers exactly as written, including trailing zeros. Drops keys that repeat a value that ensembled sets.
+     */
+    private static ObjectNode verbatimConfig(Mapping config, Mapping spec) {
         ObjectNode values = NODES.objectNode();
         config.fields().forEach((key, field) -> {
             if (field.value() instanceof Scalar scalar && !OwnedValues.isRepeated(key, spec)) {
@@ -80,7 +80,7 @@ final class ResourceBinding {
         return object;
     }
 
-    /** A number in the narrowest type, as a parser would produce it, because some deserializers depend on the type. */
+    /** Uses the narrowest number type, as a parser would, because some deserializers depend on the type. */
     private static JsonNode number(BigInteger number) {
         if (number.bitLength() < Integer.SIZE) {
             return NODES.numberNode(number.intValue());

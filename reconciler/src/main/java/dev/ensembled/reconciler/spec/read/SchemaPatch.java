@@ -7,14 +7,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ensembled.reconciler.spec.model.DurationText;
 
 /**
- * Adds to the generated schema what the generator has no annotation for, as a JSON merge patch (RFC 7386):
+ * A JSON merge patch (RFC 7386) that adds what the CRD generator has no annotation for:
  *
  * <ul>
- *   <li>A document without a spec is invalid.
- *   <li>The values of {@code config} are scalars. No structural schema can express this, but a schema can forbid values
- *       with members or items.
- *   <li>A duration is a string; the generator knows neither its form nor its default.
- *   <li>Lists of the status have keys, so that two field managers can own different entries.
+ *   <li>The spec is required.
+ *   <li>The values of {@code config} are scalars. A structural schema cannot express this directly, but it can forbid
+ *       values with properties or items.
+ *   <li>Durations are strings with a pattern and a default.
+ *   <li>Status lists have keys, so that two field managers can own different entries.
  * </ul>
  */
 final class SchemaPatch {

@@ -17,11 +17,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A file of any name and kind, read once for the search for the leftovers of many ensembles: a commit may remove thousands.
+ * A file of any name and kind, indexed for the search for {@link Leftover}s. It is parsed only once, because a commit
+ * may remove thousands of ensembles.
  *
  * @param path the path of the file
  * @param sections the parts of the file that mention our kind
- * @param opaque whether it may have content that cannot be read
+ * @param opaque whether the file may have unreadable content
  */
 public record SearchedFile(String path, List<Section> sections, boolean opaque) {
     private static final Pattern TEMPLATED = Pattern.compile("\\{\\{|\\$\\{|\\$\\(|<%|ENC\\[");
@@ -32,10 +33,10 @@ public record SearchedFile(String path, List<Section> sections, boolean opaque) 
     /**
      * A document that mentions our kind.
      *
-     * @param whole all of it
-     * @param comments its comments, if they mention our kind
-     * @param defined the name of the ensemble that it defines, or that of the definition of our kind; only its comments can
-     *     be about another one
+     * @param whole the whole document
+     * @param comments the document's comments, if they mention our kind
+     * @param defined the name of the ensemble that the document defines, or "" for a CRD. In such a document, only the
+     *     comments can refer to a different ensemble
      */
     record Section(Mention whole, Optional<Mention> comments, Optional<String> defined) {
         OptionalInt lineAbout(String name) {
@@ -47,7 +48,10 @@ public record SearchedFile(String path, List<Section> sections, boolean opaque) 
         }
     }
 
-    /** A text that mentions our kind in a line, with its words, and whether names are left to a template or to encryption. */
+    /**
+     * A text that mentions our kind: the line of the mention, the text's words, and whether it is templated or
+     * encrypted.
+     */
     record Mention(int line, Set<String> words, boolean templated) {
         static Optional<Mention> in(String text, int linesBefore) {
             OptionalInt at = KindDetector.mention(text);
@@ -69,7 +73,7 @@ public record SearchedFile(String path, List<Section> sections, boolean opaque) 
         }
     }
 
-    /** Reads a file; its bytes may be of any encoding. */
+    /** Reads a file in any encoding. */
     public static SearchedFile of(String path, byte[] content) {
         Optional<String> decoded = SourceFile.decoded(content);
         String text = decoded.orElseGet(() -> SourceFile.readablePart(content));
@@ -83,7 +87,7 @@ public record SearchedFile(String path, List<Section> sections, boolean opaque) 
                         || ENCRYPTED_KIND.matcher(text).find());
     }
 
-    /** The first line that may be about an ensemble of this name. */
+    /** The first line that may refer to the ensemble with this name. */
     OptionalInt lineAbout(String name) {
         return sections.stream()
                 .map(section -> section.lineAbout(name))
@@ -98,7 +102,7 @@ public record SearchedFile(String path, List<Section> sections, boolean opaque) 
                         whole, Mention.in(comments(chunk.text()), chunk.linesBefore()), defined(chunk.documents())));
     }
 
-    /** What a part defines; empty if it cannot be read, or is something else. */
+    /** The name of the ensemble that a chunk defines, or "" for a CRD; empty for anything else and for invalid YAML. */
     private static Optional<String> defined(List<YamlDocument> documents) {
         return documents.stream()
                 .filter(document -> documents.size() == 1 && document.problems().isEmpty())
@@ -121,7 +125,7 @@ public record SearchedFile(String path, List<Section> sections, boolean opaque) 
                         && !TEMPLATED.matcher(name).find());
     }
 
-    /** The comments of a text, line by line, without the rest. */
+    /** Blanks all lines except comments, which preserves line numbers. */
     private static String comments(String text) {
         return Arrays.stream(text.split("\n", -1))
                 .map(line -> line.stripLeading().startsWith("#") ? line : "")

@@ -9,10 +9,10 @@ import java.util.Optional;
  * One file of a commit.
  *
  * @param path the path relative to the root of the repository
- * @param text the content of the file; empty if it was refused
- * @param refusal why the content is not read; empty if it is read
- * @param context whether the file is read only for what it says about other files, as a kustomization above the directory of a
- *     source is; it defines no ensemble, whatever it contains
+ * @param text the file's content; empty if the file is unreadable
+ * @param refusal why the file is unreadable; empty if it was read
+ * @param context whether the file is read only for its references to other files, like a kustomization above the
+ *     source's directory. Such a file never defines an ensemble
  */
 public record SourceFile(String path, String text, Optional<Unreadable> refusal, boolean context) {
 
@@ -21,11 +21,11 @@ public record SourceFile(String path, String text, Optional<Unreadable> refusal,
     }
 
     /**
-     * Why a file with the name of a YAML file is not read.
+     * Why a YAML file is not read.
      *
-     * @param why the reason (too large, a symbolic link, not UTF-8) and what to do
-     * @param ours whether the readable part of the file mentions our kind; if so, the refusal is a violation, otherwise
-     *     a note
+     * @param why the reason (too large, a symbolic link, not UTF-8) and the remedy
+     * @param ours whether the readable part of the file declares our kind. If so, the file is reported as a violation,
+     *     otherwise as a warning
      */
     public record Unreadable(String why, boolean ours) {}
 
@@ -33,7 +33,7 @@ public record SourceFile(String path, String text, Optional<Unreadable> refusal,
         return new SourceFile(path, text, Optional.empty());
     }
 
-    /** A file whose bytes are text in UTF-8, with or without a byte order mark; refused if they are not. */
+    /** Decodes a UTF-8 file, with or without a byte order mark. A file in any other encoding is marked unreadable. */
     public static SourceFile of(String path, byte[] content) {
         return decoded(content)
                 .map(text -> of(path, text))
@@ -41,32 +41,29 @@ public record SourceFile(String path, String text, Optional<Unreadable> refusal,
     }
 
     /**
-     * A file that is not read.
+     * Creates an unreadable file.
      *
-     * @param seen the part of its content that could be read
+     * @param partialContent the part of the content that could be read
      */
-    public static SourceFile refused(String path, String why, byte[] seen) {
-        return new SourceFile(path, "", Optional.of(new Unreadable(why, KindDetector.isOurs(readablePart(seen)))));
+    public static SourceFile refused(String path, String why, byte[] partialContent) {
+        return new SourceFile(
+                path, "", Optional.of(new Unreadable(why, KindDetector.isOurs(readablePart(partialContent)))));
     }
 
     public SourceFile asContext() {
         return new SourceFile(path, text, refusal, true);
     }
 
-    /** The same file, with a text that defines nothing in place of one that has no ensemble and names no patch. */
+    /** Replaces the text with an empty comment if the file contains no ensemble and references no patch. */
     public SourceFile withoutOtherKinds() {
         return text.isBlank() || KindDetector.isPossible(text) || Patches.isPossible(this) ? this : of(path, "#");
     }
 
-    /** Whether the file has any content. */
     boolean hasContent() {
         return refusal.isPresent() || !text.isBlank();
     }
 
-    /**
-     * Text decoded from UTF-8; empty if it is not UTF-8 or has zeros, which are valid but in no text: UTF-16 pads ASCII
-     * with them.
-     */
+    /** Decodes UTF-8; empty if the bytes are malformed or contain NUL. NUL is valid UTF-8, but indicates UTF-16. */
     static Optional<String> decoded(byte[] content) {
         try {
             String text = StandardCharsets.UTF_8
@@ -80,7 +77,10 @@ public record SourceFile(String path, String text, Optional<Unreadable> refusal,
         }
     }
 
-    /** The readable part of bytes in any encoding that contains ASCII: UTF-16 and UTF-32 pad it with zeros. */
+    /**
+     * Extracts the ASCII text from bytes of unknown encoding, by dropping the zeros with which UTF-16 and UTF-32 pad
+     * it.
+     */
     static String readablePart(byte[] content) {
         String text = new String(content, StandardCharsets.ISO_8859_1).replace("\0", "");
         return text.replaceFirst("^(?:\u00EF\u00BB\u00BF|\u00FE\u00FF|\u00FF\u00FE)", "");

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Which files of a repository are read, by their paths: YAML files that are not hidden. */
+/** Decides by path which files of a repository are read: YAML files that are not hidden. */
 public final class SpecFileName {
     private static final Pattern YAML = Pattern.compile("\\.ya?ml$", Pattern.CASE_INSENSITIVE);
 
     /** Also matches backups, templates and encrypted files, such as {@code zk.yaml.txt}. */
     static final Pattern SIMILAR = Pattern.compile("\\.(?:ya?ml|json)(?![a-z0-9])", Pattern.CASE_INSENSITIVE);
 
-    /** Without backups and templates, whose authors know that they have no effect. */
+    /** Excludes backups and templates, whose authors know that they have no effect. */
     private static final Pattern MISTAKEN =
             Pattern.compile("\\.(?:ya?ml(?:\\.txt)?|json)\\s*$", Pattern.CASE_INSENSITIVE);
 
@@ -27,7 +27,7 @@ public final class SpecFileName {
         return KUSTOMIZATIONS.contains(path.substring(path.lastIndexOf('/') + 1));
     }
 
-    /** The paths that the kustomization of a directory may have; the root is "". */
+    /** The possible paths of a directory's kustomization; the root directory is "". */
     public static List<String> kustomizationsIn(String directory) {
         return KUSTOMIZATIONS.stream()
                 .map(name -> directory.isEmpty() ? name : directory + "/" + name)
@@ -35,8 +35,8 @@ public final class SpecFileName {
     }
 
     /**
-     * The paths that kustomizations may have in the directories above a path. By default, Kustomize takes a patch only from the
-     * directory of its kustomization or below it, so no other one outside of the path can use a file in it.
+     * The possible paths of kustomizations in the parent directories of a path. By default, Kustomize loads patches
+     * only from a kustomization's own directory tree, so no other outside kustomization can use files below the path.
      */
     public static List<String> kustomizationsAbove(String path) {
         List<String> paths = new ArrayList<>();
@@ -56,17 +56,17 @@ public final class SpecFileName {
         return name.startsWith(".");
     }
 
-    /** Whether a file may have something to do with a spec, although it is not read. */
+    /** Whether a file's name suggests that it is related to a spec, even if the file is not read. */
     static boolean isSimilar(String path) {
         return SIMILAR.matcher(path).find();
     }
 
-    /** Whether the author of a file probably expects that it is read as a spec. */
+    /** Whether a file's author probably expects it to be read as a spec. */
     public static boolean isMistaken(String path) {
         return MISTAKEN.matcher(path).find();
     }
 
-    /** Why the file at a path of the repository is not read, and what to do; empty if it is read. */
+    /** Returns why a file is not read, and the remedy; empty if the file is read. */
     public static Optional<String> objection(String path) {
         Optional<String> hidden =
                 Arrays.stream(path.split("/")).filter(SpecFileName::isHidden).findFirst();

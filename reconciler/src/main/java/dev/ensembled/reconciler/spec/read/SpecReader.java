@@ -29,31 +29,28 @@ import java.util.stream.Stream;
  *
  * <ol>
  *   <li>Each file is split into documents, and each document is parsed within limits ({@link YamlText}).
- *   <li>Documents of other kinds are left out with a note. This includes documents that cannot be parsed, if nothing in
- *       their text says that they are of our kind ({@link KindDetector}).
+ *   <li>Documents of other kinds are skipped with a note. So are unparsable documents, unless their text declares our
+ *       kind ({@link KindDetector}).
  *   <li>An ensemble is checked against the generated schema and then by each rule independently, so that all violations
  *       are found at once.
- *   <li>A file that a kustomization uses as a patch is refused ({@link Patches}).
- *   <li>Two documents that define the same ensemble are both refused.
+ *   <li>A file that a kustomization uses as a patch is rejected ({@link Patches}).
+ *   <li>If two documents define the same ensemble, both are rejected.
  * </ol>
  */
 public final class SpecReader {
-    /**
-     * The number of violations of a commit that are listed in full; beyond it, only the first in each further file is
-     * listed.
-     */
+    /** How many violations of a commit are listed in full. Beyond that, only the first of each file is listed. */
     public static final int MAX_VIOLATIONS = 1_000;
 
     private static final int MAX_NOTES = 2_000;
-    private static final int SHOWN = 5;
+    private static final int MAX_LISTED_DUPLICATES = 5;
     private static final YAMLMapper YAML = new YAMLMapper();
 
     private final DocumentReader documents;
 
     /** A document that names an ensemble, with the file that contains it. */
-    private record Named(String path, EnsembleId id, Result reading) {
+    private record Named(String path, EnsembleId id, Result result) {
         String where() {
-            Location location = reading.location();
+            Location location = result.location();
             return path + ":" + location.line() + ":" + location.column();
         }
     }
@@ -61,8 +58,8 @@ public final class SpecReader {
     /**
      * Creates a reader for an installation with the default policy.
      *
-     * @param defaultNamespace the namespace for documents that name none
-     * @param allowedNamespaces the namespaces that may contain ensembles; empty if any may
+     * @param defaultNamespace the namespace for documents that omit it
+     * @param allowedNamespaces the namespaces that may contain ensembles; empty for no restriction
      */
     public SpecReader(String defaultNamespace, Set<String> allowedNamespaces) {
         this(defaultNamespace, Policy.DEFAULT.in(allowedNamespaces));
@@ -76,67 +73,68 @@ public final class SpecReader {
     /**
      * Creates a reader for an installation.
      *
-     * @param defaultNamespace the namespace for documents that name none
+     * @param defaultNamespace the namespace for documents that omit it
      * @param policy what the installation permits ensembles to do
      */
     public SpecReader(String defaultNamespace, Policy policy, Mirror mirror) {
         this.documents = new DocumentReader(defaultNamespace, policy, mirror);
     }
 
-    /** Reads all files; never throws because of their content. */
+    /** Reads all files. Invalid content never causes an exception. */
     public ParsedCommit read(List<SourceFile> files) {
         return combine(files.stream().map(this::read).toList());
     }
 
-    /** Reads files that are only a part of a repository, whose patches the caller has found. */
+    /** Reads a subset of a repository's files. The caller supplies the patches of the whole repository. */
     public ParsedCommit read(List<SourceFile> files, Map<String, Patches.Use> patches) {
         return combine(files.stream().map(this::read).toList(), patches);
     }
 
-    /** Combines the readings of all files of a commit. */
+    /** Combines the results for all files of a commit. */
     ParsedCommit combine(List<ParsedFile> files) {
         return combine(files, Patches.of(files));
     }
 
-    private static ParsedCommit combine(List<ParsedFile> alone, Map<String, Patches.Use> patches) {
-        List<ParsedFile> files = alone.stream()
+    private static ParsedCommit combine(List<ParsedFile> parsedFiles, Map<String, Patches.Use> patches) {
+        List<ParsedFile> files = parsedFiles.stream()
                 .map(file -> patches.containsKey(file.path()) ? file.asPatch(patches.get(file.path())) : file)
                 .toList();
         Map<EnsembleId, List<Named>> byId = files.stream()
                 .flatMap(file -> file.named().stream()
-                        .flatMap(reading -> reading.id().stream().map(id -> new Named(file.path(), id, reading))))
+                        .flatMap(result -> result.id().stream().map(id -> new Named(file.path(), id, result))))
                 .collect(Collectors.groupingBy(Named::id, TreeMap::new, Collectors.toList()));
         List<Violation> violations = new ArrayList<>();
         files.forEach(file -> violations.addAll(file.violations()));
         Set<String> invalidPaths = violations.stream().map(Violation::file).collect(Collectors.toSet());
-        for (List<Named> same : byId.values()) {
-            if (same.size() > 1) {
-                Optional<Named> patch = same.stream()
-                        .filter(one -> patches.containsKey(one.path()))
+        for (List<Named> definitions : byId.values()) {
+            if (definitions.size() > 1) {
+                Optional<Named> patch = definitions.stream()
+                        .filter(definition -> patches.containsKey(definition.path()))
                         .findFirst();
-                same.stream()
-                        .filter(one -> !patches.containsKey(one.path()))
-                        .filter(one -> invalidPaths.add(one.path()) || violations.size() < MAX_VIOLATIONS)
-                        .forEach(one ->
-                                violations.add(patch.map(by -> patched(one, by)).orElseGet(() -> refused(one, same))));
+                definitions.stream()
+                        .filter(definition -> !patches.containsKey(definition.path()))
+                        .filter(definition -> invalidPaths.add(definition.path()) || violations.size() < MAX_VIOLATIONS)
+                        .forEach(definition -> violations.add(
+                                patch.map(patchDefinition -> patchedBaseViolation(definition, patchDefinition))
+                                        .orElseGet(() -> duplicateViolation(definition, definitions))));
             }
         }
-        return parsed(files, violations, byId);
+        return toParsedCommit(files, violations, byId);
     }
 
     /**
-     * The violations of a resource that does not come from a file, such as a resource that another tool applied to the
-     * cluster, where not every rule can be enforced. The locations in these violations have no meaning; the file is the
-     * ensemble's id.
+     * Validates a resource that does not come from a file, such as one that another tool applied to the cluster. The
+     * API server cannot enforce every rule. The violations carry the ensemble's id as their file name, and their
+     * locations are meaningless.
      */
     public List<Violation> check(ZooKeeperEnsemble resource) {
-        ZooKeeperEnsemble written = new ZooKeeperEnsemble();
-        written.setMetadata(new ObjectMetaBuilder()
+        ZooKeeperEnsemble copy = new ZooKeeperEnsemble();
+        copy.setMetadata(new ObjectMetaBuilder()
                 .withNamespace(resource.getMetadata().getNamespace())
                 .withName(resource.getMetadata().getName())
                 .build());
-        written.setSpec(resource.getSpec());
-        return read(List.of(SourceFile.of(resource.id().toString(), yaml(written))))
+        copy.setSpec(resource.getSpec());
+        return read(List.of(SourceFile.of(resource.id().toString(), yaml(copy))))
                 .violations();
     }
 
@@ -148,7 +146,7 @@ public final class SpecReader {
         }
     }
 
-    /** Reads one file by itself. */
+    /** Reads a single file in isolation. */
     ParsedFile read(SourceFile file) {
         Findings findings = new Findings(file.path());
         List<YamlDocument> read = YamlText.read(file.text());
@@ -174,52 +172,52 @@ public final class SpecReader {
         });
         return read.stream()
                 .flatMap(document -> documents.read(document, findings).stream())
-                .filter(reading -> reading.id().isPresent())
+                .filter(result -> result.id().isPresent())
                 .toList();
     }
 
-    /** The base of a patch is not used either, since it would run without the settings of the patch. */
-    private static Violation patched(Named base, Named patch) {
+    /** The base of a patch is rejected too, because it would run without the patch's settings. */
+    private static Violation patchedBaseViolation(Named base, Named patch) {
         return violation(
                 base, "the ensemble " + base.id() + " is patched by " + patch.path() + ", and " + Kustomization.REMEDY);
     }
 
-    private static Violation refused(Named one, List<Named> same) {
-        String others = same.stream()
-                .filter(other -> !other.where().equals(one.where()))
-                .limit(SHOWN)
+    private static Violation duplicateViolation(Named definition, List<Named> definitions) {
+        String others = definitions.stream()
+                .filter(other -> !other.where().equals(definition.where()))
+                .limit(MAX_LISTED_DUPLICATES)
                 .map(Named::where)
                 .collect(Collectors.joining(", "));
-        int omitted = same.size() - 1 - SHOWN;
-        String message = "the ensemble " + one.id() + " is also defined at " + others
+        int omitted = definitions.size() - 1 - MAX_LISTED_DUPLICATES;
+        String message = "the ensemble " + definition.id() + " is also defined at " + others
                 + (omitted > 0 ? " and " + omitted + " more locations" : "")
                 + "; no definition is used until only one remains: remove or rename the others";
-        return violation(one, message);
+        return violation(definition, message);
     }
 
-    private static Violation violation(Named one, String message) {
-        Location location = one.reading().location();
+    private static Violation violation(Named definition, String message) {
+        Location location = definition.result().location();
         return new Violation(
-                one.path(), location.line(), location.column(), "metadata.name", Findings.oneLine(message));
+                definition.path(), location.line(), location.column(), "metadata.name", Findings.oneLine(message));
     }
 
-    private static ParsedCommit parsed(
+    private static ParsedCommit toParsedCommit(
             List<ParsedFile> files, List<Violation> violations, Map<EnsembleId, List<Named>> byId) {
         List<Found> found = new ArrayList<>();
         Set<EnsembleId> invalid = new TreeSet<>();
         Map<String, List<Kustomization>> kustomizations = Kustomization.byResource(files);
         List<Violation> kustomized = new ArrayList<>();
-        byId.forEach((id, same) -> {
-            Named first = same.get(0);
-            if (same.size() == 1 && first.reading().resource().isPresent()) {
-                List<Violation> notes = Kustomization.notes(kustomizations, first.path(), id, first.reading());
+        byId.forEach((id, definitions) -> {
+            Named first = definitions.get(0);
+            if (definitions.size() == 1 && first.result().resource().isPresent()) {
+                List<Violation> notes = Kustomization.notes(kustomizations, first.path(), id, first.result());
                 kustomized.addAll(notes);
                 found.add(new Found(
-                        first.reading().resource().get(),
+                        first.result().resource().get(),
                         first.path(),
-                        Stream.concat(first.reading().notes().stream(), notes.stream())
+                        Stream.concat(first.result().notes().stream(), notes.stream())
                                 .toList(),
-                        first.reading().inDefaultNamespace()));
+                        first.result().inDefaultNamespace()));
             } else {
                 invalid.add(id);
             }

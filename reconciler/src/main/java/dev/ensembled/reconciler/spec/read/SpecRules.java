@@ -37,7 +37,6 @@ import java.util.List;
 final class SpecRules {
     private SpecRules() {}
 
-    /** All rules for the spec. */
     static List<SpecRule> all(Policy policy) {
         return List.of(
                 new VersionRule(),

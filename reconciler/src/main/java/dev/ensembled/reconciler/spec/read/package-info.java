@@ -1,5 +1,5 @@
 /**
- * From the files of a commit to specs and violations: {@link dev.ensembled.reconciler.spec.read.CommitReader} is the entry. Imports
- * {@code model}, {@code yaml} and {@code validation}.
+ * Turns the files of a commit into specs and violations. Start at {@link
+ * dev.ensembled.reconciler.spec.read.CommitReader}. Imports {@code model}, {@code yaml} and {@code validation}.
  */
 package dev.ensembled.reconciler.spec.read;

@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.yaml.snakeyaml.events.CollectionStartEvent;
 import org.yaml.snakeyaml.events.MappingStartEvent;
 
-/** A collection whose end has not been read yet. */
+/** A mapping or sequence that is still being parsed. */
 final class OpenNode {
     private static final String MERGE_KEY = "<<";
 
@@ -38,7 +38,7 @@ final class OpenNode {
                 event instanceof MappingStartEvent, location, Optional.ofNullable(event.getAnchor()), nodesBefore);
     }
 
-    /** Adds the next key, value or item; returns what is wrong with a key. */
+    /** Adds the next key, value or item. Returns an error if a key is invalid. */
     Optional<String> add(YamlNode node) {
         if (!mapping) {
             items.add(node);
@@ -75,18 +75,18 @@ final class OpenNode {
         }
         Field earlier = fields.get(name.text());
         if (earlier == null) {
-            return Characters.objectionAtAnEnd(name.text());
+            return Characters.findPaddingError(name.text());
         }
         return Optional.of("is already set at line %d, column %d: remove one of the two"
                 .formatted(earlier.key().line(), earlier.key().column()));
     }
 
-    /** The part of the collection that has been read. A key without a value at the end is dropped. */
+    /** Returns the collection as read so far. A trailing key without a value is dropped. */
     YamlNode node() {
         return mapping ? new Mapping(location, fields) : new Sequence(location, items);
     }
 
-    /** The part of a path that leads to the next value. */
+    /** The path segment that leads to the next value. */
     String step(boolean first) {
         if (!mapping) {
             return "[" + items.size() + "]";

@@ -6,9 +6,9 @@ import org.yaml.snakeyaml.nodes.NodeId;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.resolver.Resolver;
 
-/** The kinds of scalars by YAML 1.1, which the tools of Kubernetes also read. */
+/** Resolves the type of a scalar by the rules of YAML 1.1, which the Kubernetes tools also use. */
 final class ScalarKinds {
-    /** More than the length of any number; matching longer text could exhaust the stack. */
+    /** Longer than any valid number. Matching longer text could overflow the stack. */
     private static final int MAX_NUMBER_LENGTH = 64;
 
     private static final Resolver RESOLVER = new Resolver();

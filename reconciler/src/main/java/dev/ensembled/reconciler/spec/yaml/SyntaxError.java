@@ -15,24 +15,26 @@ import org.yaml.snakeyaml.events.Event;
 import org.yaml.snakeyaml.events.ScalarEvent;
 
 /**
- * Finds the fault in a text that is not YAML. The parser names the place where it could read no further, which is often
- * behind the fault: {@code voters:3} is text, and text may go on in the next line.
+ * Locates and explains a YAML syntax error. The parser reports where it had to stop, which is often after the actual
+ * mistake: {@code voters:3} is a plain scalar, and a scalar may continue on the next line.
  */
 final class SyntaxError {
     private static final Pattern CONFLICT = Pattern.compile("^(?:<{7}|\\|{7}|={7}|>{7})(?= |$)");
 
-    /** A name with a colon and no space, at the beginning of a line. Neither http://host nor -XX:+UseG1GC has one. */
+    /** A key without a space after its colon, at the start of a line. Does not match http://host or -XX:+UseG1GC. */
     private static final Pattern NO_SPACE =
             Pattern.compile("^\\s*+(?:-\\s++)*+[\"']?([A-Za-z][\\w./-]*+)[\"']?:(?=[^\\s:/])");
 
-    /** A dash before a field, which is part of its name without a space. */
+    /** A dash without a space before a key, which makes the dash part of the key. */
     private static final Pattern DASH = Pattern.compile("^\\s*+-(?=[A-Za-z][\\w./-]*+:(?:\\s|$))");
 
-    /** Looks like a space or a colon where YAML needs one: in the indentation, and around a colon or a dash. */
-    private static final Pattern UNUSUAL = Pattern.compile(
+    /**
+     * A lookalike of a space or colon where YAML needs the real character: in indentation, and around a colon or dash.
+     */
+    private static final Pattern LOOKALIKE = Pattern.compile(
             "(?:^\\s*+-?|:)(SPACE)|(SPACE)(?=\\s*+:)|^[\\s-]*+[\\w./]++(\\uFF1A)".replace("SPACE", Characters.SPACES));
 
-    /** What the parser's words mean; the first one that fits counts. */
+    /** Explanations for the parser's messages. The first match wins. */
     private static final List<Cause> CAUSES = List.of(
             new Cause("quoted scalar", "end of stream", true, "the quote that begins here has no end"),
             new Cause("", "escape", false, "a backslash in double quotes begins an escape: use single quotes"),
@@ -54,20 +56,20 @@ final class SyntaxError {
     private final List<String> lines;
     private final String context;
     private final String problem;
-    private final Mark began;
-    private final Mark ended;
+    private final Mark contextMark;
+    private final Mark problemMark;
     private final Optional<Event> last;
 
     /**
-     * The meaning of an exception of the parser.
+     * The explanation for a parser exception.
      *
-     * @param context is part of what the parser was reading
-     * @param problem is part of what went wrong
-     * @param whereItBegan whether the fault is where the reading of this part began
+     * @param context a substring of the exception's context
+     * @param problem a substring of the exception's problem
+     * @param atContextStart whether the mistake is at the context's start, rather than where the parser stopped
      */
-    private record Cause(String context, String problem, boolean whereItBegan, String message) {}
+    private record Cause(String context, String problem, boolean atContextStart, String message) {}
 
-    /** The place of the fault in the text, both numbers from 0, and what to do about it. */
+    /** The 0-based position of the mistake, and how to fix it. */
     record Fault(int line, int column, String message) {
         private Fault(Mark mark, String message) {
             this(mark.getLine(), mark.getColumn(), message);
@@ -75,28 +77,32 @@ final class SyntaxError {
     }
 
     /**
-     * Creates the error of a text.
+     * Creates the error for a text.
      *
-     * @param last the last part that could be read
+     * @param last the last event that the parser produced
      */
     SyntaxError(String text, MarkedYAMLException thrown, Optional<Event> last) {
         this.lines = Arrays.asList(YamlText.LINE_BREAK.split(text, -1));
         this.context = String.valueOf(thrown.getContext());
         this.problem = String.valueOf(thrown.getProblem());
-        this.ended = thrown.getProblemMark() == null ? thrown.getContextMark() : thrown.getProblemMark();
-        this.began = thrown.getContextMark() == null ? ended : thrown.getContextMark();
+        this.problemMark = thrown.getProblemMark() == null ? thrown.getContextMark() : thrown.getProblemMark();
+        this.contextMark = thrown.getContextMark() == null ? problemMark : thrown.getContextMark();
         this.last = last;
     }
 
     Fault fault() {
         return Stream.<Supplier<Optional<Fault>>>of(
-                        this::conflict, this::character, this::quote, this::line, this::cause)
+                        this::findConflictMarker,
+                        this::findWrongCharacter,
+                        this::findQuoteError,
+                        this::findLineError,
+                        this::findKnownCause)
                 .flatMap(cause -> cause.get().stream())
                 .findFirst()
-                .orElseGet(() -> new Fault(ended, problem));
+                .orElseGet(() -> new Fault(problemMark, problem));
     }
 
-    private Optional<Fault> conflict() {
+    private Optional<Fault> findConflictMarker() {
         return lines.stream()
                 .filter(line -> CONFLICT.matcher(line).find())
                 .findFirst()
@@ -107,14 +113,17 @@ final class SyntaxError {
                                 + " <<<<<<<, ======= and >>>>>>>"));
     }
 
-    /** Looks from the line in which the unfinished text began, which is the one before if the parser does not say it. */
-    private Optional<Fault> character() {
-        int first = context.contains("simple key") ? began.getLine() : lineBefore(ended);
-        for (int line = first; line <= ended.getLine() && line < lines.size(); line++) {
+    /**
+     * Searches from the line where the unfinished scalar began. If the parser does not report that line, uses the
+     * previous one.
+     */
+    private Optional<Fault> findWrongCharacter() {
+        int first = context.contains("simple key") ? contextMark.getLine() : lineBefore(problemMark);
+        for (int line = first; line <= problemMark.getLine() && line < lines.size(); line++) {
             String text = lines.get(line);
-            Matcher unusual = UNUSUAL.matcher(text);
-            if (unusual.find()) {
-                int offset = Math.max(unusual.start(1), Math.max(unusual.start(2), unusual.start(3)));
+            Matcher lookalike = LOOKALIKE.matcher(text);
+            if (lookalike.find()) {
+                int offset = Math.max(lookalike.start(1), Math.max(lookalike.start(2), lookalike.start(3)));
                 return Optional.of(new Fault(
                         line, text.codePointCount(0, offset), Characters.misplaced(text.codePointAt(offset))));
             }
@@ -130,7 +139,9 @@ final class SyntaxError {
         return Optional.empty();
     }
 
-    /** What is wrong with the name of a field that has no value, such as {@code {voters:3}}, which is one name to YAML. */
+    /**
+     * Detects a missing space in a key without a value, such as {@code {voters:3}}, which YAML reads as a single key.
+     */
     static Optional<String> missingSpaceIn(String name) {
         Matcher missing = NO_SPACE.matcher(name);
         return missing.find() ? Optional.of(missingSpace(missing.group(1) + ":")) : Optional.empty();
@@ -148,7 +159,7 @@ final class SyntaxError {
         return Math.max(0, line);
     }
 
-    private Optional<Fault> quote() {
+    private Optional<Fault> findQuoteError() {
         return last.filter(event -> problem.endsWith("found '<scalar>'"))
                 .filter(event -> event instanceof ScalarEvent scalar
                         && Set.of(ScalarStyle.SINGLE_QUOTED, ScalarStyle.DOUBLE_QUOTED)
@@ -161,35 +172,35 @@ final class SyntaxError {
                                         "the quote that begins here ends only in line "
                                                 + (event.getEndMark().getLine() + 1) + ": close it where it should end")
                                 : new Fault(
-                                        ended,
+                                        problemMark,
                                         "there is text behind the closing quote: put it inside, with '' for an apostrophe"));
     }
 
-    private Optional<Fault> line() {
-        String line = ended.getLine() < lines.size() ? lines.get(ended.getLine()) : "";
+    private Optional<Fault> findLineError() {
+        String line = problemMark.getLine() < lines.size() ? lines.get(problemMark.getLine()) : "";
         if (line.startsWith("```")) {
-            return Optional.of(new Fault(ended, "this line is Markdown: remove it"));
+            return Optional.of(new Fault(problemMark, "this line is Markdown: remove it"));
         }
-        if (context.contains("flow") && began.getLine() < ended.getLine()) {
-            return Optional.of(new Fault(began, "the bracket that opens here is not closed"));
+        if (context.contains("flow") && contextMark.getLine() < problemMark.getLine()) {
+            return Optional.of(new Fault(contextMark, "the bracket that opens here is not closed"));
         }
         if (!problem.startsWith("mapping values")) {
             return Optional.empty();
         }
-        boolean second =
-                line.substring(0, Math.min(line.length(), ended.getColumn())).contains(": ");
+        boolean secondColon = line.substring(0, Math.min(line.length(), problemMark.getColumn()))
+                .contains(": ");
         return Optional.of(new Fault(
-                ended,
-                second
+                problemMark,
+                secondColon
                         ? "text with a colon and a space must be in quotes"
                         : "this line continues the text of the line before, because it is indented more: indent it like"
                                 + " its neighbors"));
     }
 
-    private Optional<Fault> cause() {
+    private Optional<Fault> findKnownCause() {
         return CAUSES.stream()
                 .filter(cause -> context.contains(cause.context()) && problem.contains(cause.problem()))
                 .findFirst()
-                .map(cause -> new Fault(cause.whereItBegan() ? began : ended, cause.message()));
+                .map(cause -> new Fault(cause.atContextStart() ? contextMark : problemMark, cause.message()));
     }
 }

@@ -21,8 +21,8 @@ import org.yaml.snakeyaml.events.NodeEvent;
 import org.yaml.snakeyaml.events.ScalarEvent;
 
 /**
- * Builds trees from a parser's events and stops at the first limit that is exceeded. The target of an alias counts each
- * time that it is used, so that a short text cannot expand to a huge tree.
+ * Builds trees from parser events, and stops as soon as a limit is exceeded. The target of an alias counts on every
+ * use, so that a short text cannot expand to a huge tree.
  */
 final class TreeBuilder {
     private static final int MAX_DEPTH = 64;
@@ -57,7 +57,7 @@ final class TreeBuilder {
         return documents;
     }
 
-    /** Ends the current document with a problem and keeps the part that has been read. */
+    /** Finishes the current document with an error, and keeps the part that has been read. */
     void abort(Location location, String message) {
         problems.add(new YamlProblem(location, path(), message));
         start = Optional.of(start.orElse(location));
@@ -74,14 +74,14 @@ final class TreeBuilder {
         } else if (event instanceof CollectionEndEvent) {
             close();
         } else if (event instanceof NodeEvent node) {
-            Optional<String> refusal = node(node);
-            refusal.ifPresent(message -> abort(location(node), message));
-            return refusal.isEmpty();
+            Optional<String> error = onNode(node);
+            error.ifPresent(message -> abort(location(node), message));
+            return error.isEmpty();
         }
         return true;
     }
 
-    private Optional<String> node(NodeEvent event) {
+    private Optional<String> onNode(NodeEvent event) {
         nodes++;
         if (open.size() >= MAX_DEPTH) {
             return Optional.of("nested more than " + MAX_DEPTH + " levels deep");
@@ -91,18 +91,18 @@ final class TreeBuilder {
                     "more than " + MAX_NODES + " values in one document, including those that aliases repeat");
         }
         if (event instanceof AliasEvent alias) {
-            return alias(alias);
+            return onAlias(alias);
         }
         if (event instanceof CollectionStartEvent collection) {
-            tag(collection.getTag(), location(event));
+            checkTag(collection.getTag(), location(event));
             open.push(OpenNode.of(collection, location(event), nodes));
         } else {
-            scalar((ScalarEvent) event);
+            onScalar((ScalarEvent) event);
         }
         return Optional.empty();
     }
 
-    private Optional<String> alias(AliasEvent event) {
+    private Optional<String> onAlias(AliasEvent event) {
         Anchored target = anchors.get(event.getAnchor());
         aliases++;
         if (target == null) {
@@ -120,21 +120,21 @@ final class TreeBuilder {
         return Optional.empty();
     }
 
-    private void scalar(ScalarEvent event) {
-        tag(event.getTag(), location(event));
-        Characters.objection(event.getValue())
+    private void onScalar(ScalarEvent event) {
+        checkTag(event.getTag(), location(event));
+        Characters.findError(event.getValue())
                 .ifPresent(problem -> problems.add(new YamlProblem(location(event), path(), problem)));
         if (event.isPlain() && Characters.isNumber(event.getValue())) {
-            Characters.objectionAtAnEnd(event.getValue()).ifPresent(problem -> problem(location(event), problem));
+            Characters.findPaddingError(event.getValue()).ifPresent(problem -> addProblem(location(event), problem));
         }
         Scalar scalar = new Scalar(location(event), event.getValue(), ScalarKinds.of(event));
-        anchor(event, scalar, 1, 1);
+        recordAnchor(event, scalar, 1, 1);
         add(scalar, 1);
     }
 
-    private void tag(String tag, Location location) {
+    private void checkTag(String tag, Location location) {
         if (tag != null && !tag.equals("!")) {
-            problem(location, "YAML tags such as " + cut(tag) + " are not supported: remove it");
+            addProblem(location, "YAML tags such as " + truncate(tag) + " are not supported: remove it");
         }
     }
 
@@ -146,7 +146,7 @@ final class TreeBuilder {
         add(node, height);
     }
 
-    private void anchor(NodeEvent event, YamlNode node, int size, int height) {
+    private void recordAnchor(NodeEvent event, YamlNode node, int size, int height) {
         if (event.getAnchor() != null) {
             anchors.put(event.getAnchor(), new Anchored(node, size, height));
         }
@@ -159,13 +159,13 @@ final class TreeBuilder {
         }
         OpenNode parent = open.peek();
         parent.grow(height);
-        parent.add(node).ifPresent(problem -> problem(node.location(), problem));
+        parent.add(node).ifPresent(problem -> addProblem(node.location(), problem));
     }
 
-    /** Adds a problem, up to a limit beyond which no person reads them; each may have a text as long as the file. */
-    private void problem(Location location, String message) {
+    /** Adds a problem, up to a limit. Nobody reads more, and each message could be as long as the file. */
+    private void addProblem(Location location, String message) {
         if (problems.size() < MAX_PROBLEMS) {
-            problems.add(new YamlProblem(location, path(), cut(message)));
+            problems.add(new YamlProblem(location, path(), truncate(message)));
         }
     }
 
@@ -173,12 +173,12 @@ final class TreeBuilder {
         StringBuilder path = new StringBuilder();
         for (Iterator<OpenNode> outer = open.descendingIterator();
                 outer.hasNext() && path.length() < MAX_PATH_LENGTH; ) {
-            path.append(cut(outer.next().step(path.isEmpty())));
+            path.append(truncate(outer.next().step(path.isEmpty())));
         }
-        return cut(path.toString());
+        return truncate(path.toString());
     }
 
-    private static String cut(String text) {
+    private static String truncate(String text) {
         return text.length() <= MAX_PATH_LENGTH ? text : text.substring(0, MAX_PATH_LENGTH) + "...";
     }
 

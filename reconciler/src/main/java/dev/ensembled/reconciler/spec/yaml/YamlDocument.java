@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One document of a file.
+ * One document of a YAML file.
  *
  * @param location where the document begins
- * @param root its value, or the part that could be read if the document is not complete; empty if it has no content
- * @param text the part of the file from which it was read
- * @param complete whether it could be read to its end, with or without problems
- * @param problems what is wrong with it as YAML
+ * @param root the root node, which is partial if the document is incomplete; empty if there is no content
+ * @param text the part of the file from which the document was read
+ * @param complete whether the document was read to its end, with or without problems
+ * @param problems the YAML errors
  */
 public record YamlDocument(
         Location location, String text, Optional<YamlNode> root, boolean complete, List<YamlProblem> problems) {
@@ -19,9 +19,9 @@ public record YamlDocument(
     }
 
     /**
-     * A part of a document that is wrong as YAML.
+     * A YAML error in a document.
      *
-     * @param path the path of the field, such as {@code spec.voters}; empty if none is known
+     * @param path the field's path, such as {@code spec.voters}; empty if unknown
      */
     public record YamlProblem(Location location, String path, String message) {}
 }

@@ -13,10 +13,10 @@ public sealed interface YamlNode {
     /** The location where the value begins. */
     Location location();
 
-    /** The kind of the value, for people. */
+    /** Describes the value's type for a message. */
     String describe();
 
-    /** Keys with values, in the order of the file. Of a duplicate key, the first value is kept. */
+    /** Keys and values in file order. For a duplicate key, the first value is kept. */
     record Mapping(Location location, Map<String, Field> fields) implements YamlNode {
         public Mapping {
             fields = Collections.unmodifiableMap(new LinkedHashMap<>(fields));
@@ -27,7 +27,7 @@ public sealed interface YamlNode {
             return "a mapping";
         }
 
-        /** The value at a path of keys; empty if the path ends early. */
+        /** The value at a path of keys; empty if the path does not exist. */
         public Optional<YamlNode> find(String... path) {
             YamlNode node = this;
             for (String key : path) {
@@ -48,7 +48,7 @@ public sealed interface YamlNode {
                     .filter(scalar -> scalar.kind() != ScalarKind.NULL);
         }
 
-        /** The scalar at a path of keys, if it is a string by YAML. */
+        /** The scalar at a path of keys, if its YAML type is string. */
         public Optional<Scalar> string(String... path) {
             return scalar(path).filter(scalar -> scalar.kind() == ScalarKind.STRING);
         }
@@ -70,7 +70,7 @@ public sealed interface YamlNode {
     /** A value with the location of its key. */
     record Field(Location key, YamlNode value) {}
 
-    /** Values in order. */
+    /** A list of values. */
     record Sequence(Location location, List<YamlNode> items) implements YamlNode {
         public Sequence {
             items = List.copyOf(items);
@@ -85,8 +85,8 @@ public sealed interface YamlNode {
     /**
      * A single value.
      *
-     * @param text the text as in the file, without quotes; {@code True} is the boolean {@code true}
-     * @param kind the kind of value that it is by YAML
+     * @param text the text as in the file, without quotes; booleans such as {@code True} are lowercased
+     * @param kind the value's YAML type
      */
     record Scalar(Location location, String text, ScalarKind kind) implements YamlNode {
         public Scalar {
@@ -101,7 +101,7 @@ public sealed interface YamlNode {
         }
     }
 
-    /** The kind of a scalar by YAML. Quoted scalars are strings. */
+    /** The YAML type of a scalar. Quoted scalars are strings. */
     enum ScalarKind {
         STRING("a string"),
         INTEGER("a number"),

@@ -16,12 +16,12 @@ import org.yaml.snakeyaml.reader.ReaderException;
 import org.yaml.snakeyaml.reader.StreamReader;
 
 /**
- * Reads the documents of a YAML file. Never throws because of its content, and takes bounded time and memory: bytes and
- * documents are counted before parsing; depth, aliases and size are counted as the parser's events arrive, before a
- * tree is built.
+ * Parses the documents of a YAML file in bounded time and memory. Invalid content never causes an exception. Bytes and
+ * documents are counted before parsing. Depth, aliases and size are counted as parser events arrive, before a tree is
+ * built.
  *
- * <p>Documents are parsed one by one, so that a syntax error in one document does not hide the others: a line that
- * begins with three dashes separates documents, whatever surrounds it (YAML 1.1, 9.1).
+ * <p>Documents are parsed one by one, so that a syntax error in one document does not hide the others. A line that
+ * begins with three dashes always separates documents, whatever surrounds it (YAML 1.1, 9.1).
  */
 public final class YamlText {
     /** The maximum size of a file, in bytes of UTF-8. */
@@ -32,28 +32,25 @@ public final class YamlText {
 
     private static final Pattern SEPARATOR = Pattern.compile("^---(?=\\s|$)", Pattern.MULTILINE);
 
-    /** What ends a line to the parser. */
+    /** The line breaks that the parser recognizes. */
     static final Pattern LINE_BREAK = Pattern.compile("\\r\\n|[\\n\\r\\u0085\\u2028\\u2029]");
 
     private YamlText() {}
 
-    /**
-     * The documents of a file; a single document with a problem and without a root if the file as a whole cannot be
-     * read.
-     */
+    /** Parses a file. If the file as a whole is unreadable, returns a single document with a problem and no root. */
     public static List<YamlDocument> read(String text) {
         int bytes = text.getBytes(StandardCharsets.UTF_8).length;
         if (bytes > MAX_BYTES) {
-            return refused(text, "the file has " + bytes + " bytes, and the maximum is " + MAX_BYTES + ": split it");
+            return unreadable(text, "the file has " + bytes + " bytes, and the maximum is " + MAX_BYTES + ": split it");
         }
         List<Chunk> chunks = split(text);
         if (chunks.size() > MAX_DOCUMENTS) {
-            return refused(text, "the file has more than " + MAX_DOCUMENTS + " documents: split it");
+            return unreadable(text, "the file has more than " + MAX_DOCUMENTS + " documents: split it");
         }
         return chunks.stream().flatMap(chunk -> chunk.documents().stream()).toList();
     }
 
-    private static List<YamlDocument> refused(String text, String message) {
+    private static List<YamlDocument> unreadable(String text, String message) {
         return List.of(new YamlDocument(
                 Location.START, text, Optional.empty(), false, List.of(new YamlProblem(Location.START, "", message))));
     }
@@ -61,13 +58,16 @@ public final class YamlText {
     /** A part of a file between two separators, with the number of lines before it. */
     public record Chunk(String text, int linesBefore) {
 
-        /** The documents in this part: one, unless it is empty, or a line with three dots ends a document within it. */
+        /**
+         * Parses this chunk. It has exactly one document, unless it is empty or contains a document end marker (three
+         * dots).
+         */
         public List<YamlDocument> documents() {
             return parse(this);
         }
     }
 
-    /** The parts of a text that are not empty, without a limit on their number. */
+    /** Splits a file into its non-blank chunks, without limiting their number. */
     public static List<Chunk> split(String file) {
         String text = file.startsWith("\uFEFF") ? file.substring(1) : file;
         List<Chunk> chunks = new ArrayList<>();

@@ -1,5 +1,5 @@
 /**
- * Turns text into bounded trees with the location of each value; knows YAML and nothing about ensembles. Imports no other
- * package of the reconciler.
+ * Parses YAML into size-limited trees that record the location of each value. Knows nothing about ensembles, and
+ * imports no other package of the reconciler.
  */
 package dev.ensembled.reconciler.spec.yaml;
