@@ -21,7 +21,7 @@ record AddressRange(BigInteger address, int prefix, int bits) {
     private static final int V6_BITS = 128;
     private static final int V6_GROUPS = 8;
 
-    /** With leading zeros, which API servers before 1.36 accept. */
+    /** Allows leading zeros, which API servers before 1.36 accept. */
     private static final String OCTET = "0*(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])";
 
     private static final Pattern IP_V4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}/([12]?[0-9]|3[0-2])");
@@ -38,7 +38,7 @@ record AddressRange(BigInteger address, int prefix, int bits) {
         return LEADING_ZERO.matcher(text).find();
     }
 
-    /** The message for a text that is not accepted as a range, with the range that was meant if that is clear. */
+    /** The error message for an invalid range. Suggests the intended range if that is clear. */
     static String expected(String text) {
         return "must have ranges such as 192.0.2.0/24 or 2001:db8::/64"
                 + of(text).or(() -> of(text + "/" + (text.contains(":") ? V6_BITS : V4_BITS)))
@@ -46,7 +46,7 @@ record AddressRange(BigInteger address, int prefix, int bits) {
                         .orElse("");
     }
 
-    /** Why newer API servers reject a range that older ones accept; empty if all accept it. */
+    /** Warns about a range that older API servers accept but newer versions reject. */
     static Optional<String> warning(String text) {
         return of(text).flatMap(range -> {
             if (!range.equals(range.network())) {
@@ -58,7 +58,7 @@ record AddressRange(BigInteger address, int prefix, int bits) {
         });
     }
 
-    /** Empty if the text is not a range, or has an IPv4 address within an IPv6 address. */
+    /** Parses a range; empty if the text is malformed or embeds an IPv4 address in an IPv6 address. */
     static Optional<AddressRange> of(String text) {
         if (!isRange(text)) {
             return Optional.empty();
@@ -74,7 +74,7 @@ record AddressRange(BigInteger address, int prefix, int bits) {
                 .map(groups -> new AddressRange(number(groups, 16, 16), prefix, V6_BITS));
     }
 
-    /** The groups of an IPv6 address, with the zeros that {@code ::} stands for. */
+    /** Splits an IPv6 address into its groups, expanding {@code ::} to zeros. */
     private static List<String> groups(String address) {
         String[] halves = address.split("::", 2);
         List<String> groups = new ArrayList<>(split(halves[0]));
@@ -96,7 +96,7 @@ record AddressRange(BigInteger address, int prefix, int bits) {
                 .reduce(BigInteger.ZERO, (high, low) -> high.shiftLeft(width).or(low));
     }
 
-    /** The same range without the bits beyond the prefix. */
+    /** Returns this range with the host bits cleared. */
     AddressRange network() {
         return new AddressRange(address.shiftRight(bits - prefix).shiftLeft(bits - prefix), prefix, bits);
     }

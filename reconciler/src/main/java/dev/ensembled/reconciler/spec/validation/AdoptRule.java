@@ -5,8 +5,8 @@ import dev.ensembled.reconciler.spec.yaml.YamlNode.Scalar;
 import java.util.Optional;
 
 /**
- * The layout of an adopted ensemble agrees with its storage: a log on its own claim has its own size. Its selector leaves the label alone by which
- * the daemon sees the pods.
+ * Checks that the layout of an adopted ensemble matches the rest of the spec. For example, a transaction log on its own
+ * PVC needs its own size. The selector must not use the label by which the daemon watches pods.
  */
 public final class AdoptRule implements SpecRule {
     private static final String MANAGED_BY = "app.kubernetes.io/managed-by";
@@ -19,12 +19,12 @@ public final class AdoptRule implements SpecRule {
                         label.key(),
                         "spec.adopt.selector." + MANAGED_BY,
                         "is set by ensembled: an ensemble with this label in its selector cannot be adopted"));
-        boolean counted = spec.mapping("config")
+        boolean hasGroupsOrWeights = spec.mapping("config")
                 .filter(config -> config.fields().keySet().stream()
                         .anyMatch(key -> key.startsWith("group.") || key.startsWith("weight.")))
                 .isPresent();
         spec.scalar("adopt", "firstId")
-                .filter(first -> counted && !first.text().equals("1"))
+                .filter(first -> hasGroupsOrWeights && !first.text().equals("1"))
                 .ifPresent(first -> findings.violation(
                         first.location(),
                         "spec.adopt.firstId",

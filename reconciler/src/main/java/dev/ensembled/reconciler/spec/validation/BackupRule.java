@@ -2,7 +2,7 @@ package dev.ensembled.reconciler.spec.validation;
 
 import dev.ensembled.reconciler.spec.yaml.YamlNode.Mapping;
 
-/** Backups have times at which they begin. */
+/** Validates the backup schedule. */
 public final class BackupRule implements SpecRule {
     @Override
     public void check(Mapping spec, Findings findings) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Chroots are paths that ZooKeeper accepts, and that can be appended to a connection string. */
+/** Checks that each chroot is a valid ZooKeeper path that can be appended to a connection string. */
 public final class ChrootRule implements SpecRule {
     private static final Pattern NAME = Pattern.compile("(?!\\.\\.?$)[A-Za-z0-9._-]+");
 
@@ -17,12 +17,12 @@ public final class ChrootRule implements SpecRule {
         for (int index = 0; index < chroots.size(); index++) {
             String field = "spec.chroots[" + index + "]";
             if (chroots.get(index) instanceof Scalar path) {
-                objection(path.text()).ifPresent(text -> findings.violation(path.location(), field, text));
+                findError(path.text()).ifPresent(text -> findings.violation(path.location(), field, text));
             }
         }
     }
 
-    private static Optional<String> objection(String path) {
+    private static Optional<String> findError(String path) {
         if (path.equals("/")) {
             return Optional.of("the root always exists: remove it");
         }

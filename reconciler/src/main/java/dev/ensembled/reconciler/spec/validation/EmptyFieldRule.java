@@ -8,15 +8,15 @@ import dev.ensembled.reconciler.spec.yaml.YamlNode.Sequence;
 import java.util.Map;
 
 /**
- * Notes fields without a value that would protect the ensemble or turn something on. Their author may expect the effect: often the
- * entries below them are commented out.
+ * Warns about empty fields that would protect the ensemble or enable a feature if they had a value. The author probably
+ * expects that effect: often the entries below the field are commented out.
  */
 public final class EmptyFieldRule implements SpecRule {
     private static final String NO_TLS = "connections are not encrypted";
     private static final String NO_LOGIN = "clients cannot log in";
     private static final String ANY_TIME = "servers may be restarted at any time";
 
-    /** What holds while a field is empty, by its path in the spec. */
+    /** Maps a spec path to the consequence of leaving that field empty. */
     private static final Map<String, String> EFFECTS = Map.ofEntries(
             entry("metrics", "{} turns metrics on"),
             entry("backup", "there are no backups. {} makes one each day"),

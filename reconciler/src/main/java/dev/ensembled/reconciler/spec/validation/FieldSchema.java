@@ -11,12 +11,12 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * The schema of one field, as it is written in the custom resource definition. Reads the tree itself: the client's model of
- * schemas takes longer to load than all else that a command does with a small file.
+ * The schema of one field in the CRD. This record reads the JSON tree directly, because loading the Kubernetes client's
+ * schema model would dominate the run time of a command on a small file.
  */
 public record FieldSchema(JsonNode tree) {
 
-    /** Empty for a value of zoo.cfg, which is any scalar. */
+    /** Empty for a zoo.cfg value, which may be any scalar. */
     Optional<String> type() {
         return text("type");
     }
@@ -25,12 +25,12 @@ public record FieldSchema(JsonNode tree) {
         return text("description").orElse("");
     }
 
-    /** Whether the schema does not describe the fields, so that rules check them. */
+    /** Whether the schema accepts any fields, which leaves their validation to the rules. */
     boolean isOpen() {
         return tree.path("x-kubernetes-preserve-unknown-fields").asBoolean();
     }
 
-    /** The names of the fields, in the order of the definition. */
+    /** The field names, in the order of the CRD. */
     Set<String> fields() {
         Set<String> names = new LinkedHashSet<>();
         tree.path("properties").fieldNames().forEachRemaining(names::add);
@@ -46,7 +46,7 @@ public record FieldSchema(JsonNode tree) {
         return texts("required").toList();
     }
 
-    /** The schema of all values, if the names of the fields are free. */
+    /** The schema of the values, if this is a map with arbitrary keys. */
     Optional<FieldSchema> values() {
         return Optional.of(tree.path("additionalProperties"))
                 .filter(JsonNode::isObject)
@@ -85,7 +85,7 @@ public record FieldSchema(JsonNode tree) {
         return text("pattern");
     }
 
-    /** The values that are allowed, sorted; empty if any value is. */
+    /** The allowed values, sorted; empty if the field is not an enum. */
     List<String> allowed() {
         return texts("enum").sorted().toList();
     }

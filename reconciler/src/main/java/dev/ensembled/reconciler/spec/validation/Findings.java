@@ -7,11 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Collects the violations and notes of one file. Confined to the thread that reads the file. */
+/** Collects the violations (errors) and notes (warnings) of one file. Not thread-safe. */
 public final class Findings {
-    /**
-     * The maximum number of violations per file: a file of garbage must not cost more, neither here nor in any report.
-     */
+    /** The maximum number of violations per file. It bounds what a garbage file costs, here and in every report. */
     public static final int MAX_VIOLATIONS = 50;
 
     private static final int MAX_NOTES = 50;
@@ -26,7 +24,7 @@ public final class Findings {
         this.file = file;
     }
 
-    /** Adds something that cannot be accepted, and what to do about it. */
+    /** Adds an error. The message should say how to fix it. */
     public void violation(Location location, String field, String message) {
         count++;
         if (count <= MAX_VIOLATIONS) {
@@ -34,22 +32,27 @@ public final class Findings {
         }
     }
 
-    /** Adds something that is accepted, but that people should know. */
+    /** Adds a warning about something that is accepted. */
     public void note(Location location, String field, String message) {
         if (notes.size() < MAX_NOTES) {
             notes.add(finding(location, field, message));
         }
     }
 
-    /** Adds a likely cause to the violations at a location that do not show it; without any there, it is a note. */
+    /**
+     * Appends a likely cause to the violations at a location, unless they already show it. If that location has no
+     * violation, the cause becomes a note.
+     */
     public void cause(Location location, String field, String cause) {
-        Predicate<Violation> there = found -> found.line() == location.line() && found.column() == location.column();
-        if (violations.stream().noneMatch(there)) {
+        Predicate<Violation> atLocation =
+                found -> found.line() == location.line() && found.column() == location.column();
+        if (violations.stream().noneMatch(atLocation)) {
             note(location, field, cause);
         }
-        violations.replaceAll(found -> there.test(found) && !found.message().contains("U+")
-                ? finding(location, found.field(), found.message() + "; " + cause)
-                : found);
+        violations.replaceAll(
+                found -> atLocation.test(found) && !found.message().contains("U+")
+                        ? finding(location, found.field(), found.message() + "; " + cause)
+                        : found);
     }
 
     private Violation finding(Location location, String field, String message) {
@@ -61,18 +64,18 @@ public final class Findings {
         return count >= MAX_VIOLATIONS;
     }
 
-    /** The number of violations so far, by which a caller detects new ones. */
+    /** The number of violations so far. Callers compare counts to detect new violations. */
     public int count() {
         return count;
     }
 
-    /** The text on one line: keys and values of a file appear in messages, and each violation must be one line. */
+    /** Truncates and sanitizes text. Messages quote keys and values from the file, and each must stay on one line. */
     public static String oneLine(String text) {
         String cut = text.length() > MAX_TEXT_LENGTH ? text.substring(0, MAX_TEXT_LENGTH) + "..." : text;
         return SafeText.of(Characters.visible(cut));
     }
 
-    /** The first violations, and how many were left out. */
+    /** Returns the violations up to the limit, followed by a count of the omitted violations. */
     public List<Violation> violations() {
         List<Violation> first = new ArrayList<>(violations);
         if (count > MAX_VIOLATIONS) {
@@ -87,7 +90,6 @@ public final class Findings {
         return List.copyOf(first);
     }
 
-    /** The notes, in the form of violations. */
     public List<Violation> notes() {
         return List.copyOf(notes);
     }

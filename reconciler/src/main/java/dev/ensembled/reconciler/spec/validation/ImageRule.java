@@ -4,13 +4,13 @@ import dev.ensembled.reconciler.spec.yaml.YamlNode.Mapping;
 import java.util.regex.Pattern;
 
 /**
- * Notes an image of another vendor, since ensembled starts servers with the scripts of the official image. The name in a private registry says
- * nothing about the content, unless it includes the vendor.
+ * Warns about images from other vendors, because ensembled starts servers with the scripts of the official image. An
+ * image in a private registry causes a warning only if its name includes a known vendor.
  */
 public final class ImageRule implements SpecRule {
     private static final Pattern OFFICIAL =
             Pattern.compile("((index\\.|registry-1\\.)?docker\\.io/|(.*/)?(library|amd64|arm64v8)/)?zookeeper");
-    /** Docker Hub, whose names need no registry, and other registries where vendors publish. */
+    /** Matches Docker Hub, whose image names need no registry, and other public registries. */
     private static final Pattern PUBLIC = Pattern.compile(
             "(?!localhost/)[^.:/]+/.*|([a-z0-9-]+\\.)?"
                     + "(docker\\.io|quay\\.io|ghcr\\.io|k8s\\.io|k8s\\.gcr\\.io|ecr\\.aws|cgr\\.dev|redhat\\.io|microsoft\\.com)/.*");
@@ -22,7 +22,7 @@ public final class ImageRule implements SpecRule {
     public void check(Mapping spec, Findings findings) {
         spec.string("image")
                 .filter(image ->
-                        isOfOtherVendor(image.text().replaceFirst("@.*", "").replaceFirst(":[^:/]*$", "")))
+                        isThirdParty(image.text().replaceFirst("@.*", "").replaceFirst(":[^:/]*$", "")))
                 .ifPresent(
                         image -> findings.note(
                                 image.location(),
@@ -31,7 +31,7 @@ public final class ImageRule implements SpecRule {
                                         + " (docs/spec.md#image): remove spec.image, unless it is built from the official one"));
     }
 
-    private static boolean isOfOtherVendor(String repository) {
+    private static boolean isThirdParty(String repository) {
         return !OFFICIAL.matcher(repository).matches()
                 && (PUBLIC.matcher(repository).matches()
                         || VENDOR.matcher(repository).find());

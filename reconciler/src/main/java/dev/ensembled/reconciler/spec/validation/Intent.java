@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * What users are after with settings from tutorials, charts and other images, and how a spec says it. Applies only to JVM options, keys and
- * environment variables that are rejected or have no effect.
+ * Guesses the purpose of a setting copied from a tutorial, a chart or a different image, and explains how to achieve it
+ * in a spec. Applies only to JVM options, keys and environment variables that are rejected or have no effect.
  */
 public final class Intent {
     private static final int MAX_LENGTH = 300;
@@ -42,7 +42,7 @@ public final class Intent {
 
     private Intent() {}
 
-    /** One sentence of advice; empty if the setting does not show its purpose. */
+    /** Returns one sentence of advice; empty if the setting's purpose is not recognized. */
     public static Optional<String> of(String setting) {
         String start = setting.substring(0, Math.min(setting.length(), MAX_LENGTH));
         return PURPOSES.stream()
@@ -51,7 +51,7 @@ public final class Intent {
                 .findFirst();
     }
 
-    /** The message about a setting, followed by the advice if there is any. */
+    /** Appends the advice for a setting, if there is any, to a message. */
     public static String explained(String message, String setting) {
         return message + of(setting).map(". "::concat).orElse("");
     }

@@ -7,12 +7,12 @@ import java.util.Optional;
 
 /** Checks the number of servers, and how many of them may be down because of voluntary disruptions. */
 public final class MembershipRule implements SpecRule {
-    /** More voters are refused unless {@code allow.manyVoters} confirms that they are intended. */
+    /** More voters than this are rejected unless {@code allow.manyVoters} is set. */
     private static final int MANY_VOTERS = 7;
 
     private static final int MAX_SERVERS = 50;
 
-    /** The number of voters; empty if the schema refuses it. */
+    /** The number of voters; empty if the schema rejects the value. */
     public static Optional<Integer> voters(Mapping spec) {
         return number(spec, "voters").filter(count -> count >= 1 && count <= EnsembleSpec.MAX_VOTERS);
     }
@@ -21,8 +21,8 @@ public final class MembershipRule implements SpecRule {
     public void check(Mapping spec, Findings findings) {
         Optional<Integer> voters = voters(spec);
         voters.ifPresent(count -> {
-            voters(count, spec, findings);
-            budget(spec, count, findings);
+            checkVoters(count, spec, findings);
+            checkBudget(spec, count, findings);
         });
         Optional<Integer> observers = number(spec, "observers");
         if (voters.isPresent() && observers.isPresent() && voters.get() + observers.get() > MAX_SERVERS) {
@@ -33,7 +33,7 @@ public final class MembershipRule implements SpecRule {
         }
     }
 
-    /** A number within the range in which arithmetic on it is valid; the schema reports others. */
+    /** Reads a number that is small enough for safe arithmetic. The schema check reports any other value. */
     private static Optional<Integer> number(Mapping spec, String... path) {
         return spec.scalar(path)
                 .flatMap(Scalars::integer)
@@ -41,10 +41,10 @@ public final class MembershipRule implements SpecRule {
                 .map(Number::intValue);
     }
 
-    private static void voters(int voters, Mapping spec, Findings findings) {
+    private static void checkVoters(int voters, Mapping spec, Findings findings) {
         Scalar scalar = spec.scalar("voters").orElseThrow();
         if (voters % 2 == 0 && !allowed(spec, "evenVoters")) {
-            findings.violation(scalar.location(), "spec.voters", even(voters));
+            findings.violation(scalar.location(), "spec.voters", evenVotersMessage(voters));
         }
         if (voters == 2 && allowed(spec, "evenVoters")) {
             findings.note(
@@ -69,7 +69,7 @@ public final class MembershipRule implements SpecRule {
                 .isPresent();
     }
 
-    private static String even(int voters) {
+    private static String evenVotersMessage(int voters) {
         if (voters == 2) {
             return "must be odd: with 2 voters, the ensemble stops serving when either of them fails."
                     + " Use 1 for development or 3 to tolerate a failure, or set allow.evenVoters: true";
@@ -87,16 +87,16 @@ public final class MembershipRule implements SpecRule {
         return voters - quorum(voters);
     }
 
-    private static void budget(Mapping spec, int voters, Findings findings) {
-        int most = Math.max(1, tolerated(voters));
+    private static void checkBudget(Mapping spec, int voters, Findings findings) {
+        int limit = Math.max(1, tolerated(voters));
         Optional<Scalar> scalar = spec.scalar("budget", "maxUnavailable");
         number(spec, "budget", "maxUnavailable")
-                .filter(unavailable -> unavailable > most)
+                .filter(unavailable -> unavailable > limit)
                 .ifPresent(unavailable -> findings.violation(
                         scalar.orElseThrow().location(),
                         "spec.budget.maxUnavailable",
                         "must be at most %d with %d voters, not %d, so that a quorum remains (0 allows no restarts)"
-                                .formatted(most, voters, unavailable)));
+                                .formatted(limit, voters, unavailable)));
         number(spec, "budget", "maxUnavailable")
                 .filter(unavailable -> unavailable == 0)
                 .ifPresent(none -> findings.note(

@@ -9,9 +9,11 @@ import dev.ensembled.reconciler.spec.yaml.YamlNode.ScalarKind;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The name is short enough for everything that is named after it, and the namespace may contain ensembles. */
+/**
+ * Validates {@code metadata}. The name must suit every object named after it, and the policy must allow the namespace.
+ */
 public final class MetadataRule {
-    /** The pods' label controller-revision-hash is the name with a dash and ten more characters, and may have 63. */
+    /** The pod label controller-revision-hash is the name plus 11 characters, and label values are limited to 63. */
     private static final int MAX_NAME_LENGTH = 52;
 
     private static final int MAX_LABEL_LENGTH = 63;
@@ -35,7 +37,7 @@ public final class MetadataRule {
             findings.violation(metadata.location(), "metadata", "must be a mapping with a name: metadata: {name: ...}");
             return;
         }
-        mapping.fields().forEach((key, field) -> field(key, field, mapping));
+        mapping.fields().forEach((key, field) -> checkField(key, field, mapping));
         if (mapping.scalar("name").isEmpty()) {
             findings.violation(mapping.location(), "metadata.name", "must be set");
         }
@@ -46,13 +48,13 @@ public final class MetadataRule {
         }
     }
 
-    private void field(String key, Field field, Mapping metadata) {
+    private void checkField(String key, Field field, Mapping metadata) {
         String path = "metadata." + key;
         switch (key) {
-            case "name" -> string(field, path, this::name);
-            case "namespace" -> string(field, path, this::namespace);
-            case "labels" -> map(field, path, true);
-            case "annotations" -> map(field, path, false);
+            case "name" -> checkString(field, path, this::checkName);
+            case "namespace" -> checkString(field, path, this::checkNamespace);
+            case "labels" -> checkMap(field, path, true);
+            case "annotations" -> checkMap(field, path, false);
             default ->
                 findings.violation(
                         field.key(),
@@ -65,7 +67,7 @@ public final class MetadataRule {
         void check(Scalar value, String path);
     }
 
-    private void string(Field field, String path, Check check) {
+    private void checkString(Field field, String path, Check check) {
         if (field.value() instanceof Scalar scalar && scalar.kind() == ScalarKind.STRING) {
             check.check(scalar, path);
         } else if (!(field.value() instanceof Scalar scalar && scalar.kind() == ScalarKind.NULL)) {
@@ -76,7 +78,7 @@ public final class MetadataRule {
         }
     }
 
-    private void name(Scalar name, String path) {
+    private void checkName(Scalar name, String path) {
         if (name.text().length() > MAX_NAME_LENGTH) {
             findings.violation(
                     name.location(),
@@ -99,7 +101,7 @@ public final class MetadataRule {
         }
     }
 
-    private void namespace(Scalar namespace, String path) {
+    private void checkNamespace(Scalar namespace, String path) {
         String text = namespace.text();
         if (text.length() > MAX_LABEL_LENGTH || !NAMESPACE.matcher(text).matches()) {
             findings.violation(
@@ -111,7 +113,7 @@ public final class MetadataRule {
         }
     }
 
-    private void map(Field field, String path, boolean labels) {
+    private void checkMap(Field field, String path, boolean labels) {
         if (!(field.value() instanceof Mapping mapping)) {
             if (!(field.value() instanceof Scalar scalar && scalar.kind() == ScalarKind.NULL)) {
                 findings.violation(
@@ -130,16 +132,16 @@ public final class MetadataRule {
                         "keys of " + ZooKeeperEnsemble.GROUP
                                 + " are reserved for ensembled and for requests by kubectl: remove it");
             } else if (!SelectorRule.isKey(key)) {
-                SelectorRule.refuseKey(entry.key(), path + "." + key, findings);
+                SelectorRule.rejectKey(entry.key(), path + "." + key, findings);
             } else if (labels && ServiceRule.isExposing(key)) {
                 findings.note(
                         entry.key(),
                         path + "." + key,
                         "is not copied to the Services: to publish the ensemble, move it to spec.service.labels");
             }
-            string(entry, path + "." + key, (value, at) -> {
+            checkString(entry, path + "." + key, (value, at) -> {
                 if (labels && !SelectorRule.isValue(value.text())) {
-                    SelectorRule.refuseValue(value.location(), at, findings);
+                    SelectorRule.rejectValue(value.location(), at, findings);
                 }
             });
         });

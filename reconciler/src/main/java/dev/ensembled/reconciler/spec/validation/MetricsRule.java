@@ -4,8 +4,8 @@ import dev.ensembled.reconciler.spec.yaml.YamlNode.Mapping;
 import java.util.List;
 
 /**
- * The port of the servers' metrics is free in the server, and {@code config} does not set up a metrics provider beside
- * {@code metrics}. Without {@code metrics}, the keys of any provider belong to the user.
+ * Checks that the metrics port is free, and that {@code config} does not configure a metrics provider in addition to
+ * {@code metrics}. Without {@code metrics}, the user may configure any provider.
  */
 public final class MetricsRule implements SpecRule {
     private static final List<String> SET_BY_METRICS =
@@ -16,10 +16,10 @@ public final class MetricsRule implements SpecRule {
         ServerPorts.checkMetrics(spec, findings);
         spec.mapping("metrics")
                 .flatMap(metrics -> spec.mapping("config"))
-                .ifPresent(config -> twice(spec, config, findings));
+                .ifPresent(config -> checkConflictingKeys(spec, config, findings));
     }
 
-    private static void twice(Mapping spec, Mapping config, Findings findings) {
+    private static void checkConflictingKeys(Mapping spec, Mapping config, Findings findings) {
         SET_BY_METRICS.stream()
                 .filter(config.fields()::containsKey)
                 .filter(key -> !OwnedValues.isRepeated(key, spec))

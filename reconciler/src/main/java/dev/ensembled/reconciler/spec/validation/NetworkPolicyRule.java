@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The peers of the NetworkPolicy are as the API server accepts them; a note says which selector selects everything because its
- * labels have no value.
+ * Checks that the API server will accept the NetworkPolicy's peers. Warns about a selector that matches everything
+ * because its fields are empty.
  */
 public final class NetworkPolicyRule implements SpecRule {
     @Override
@@ -18,13 +18,13 @@ public final class NetworkPolicyRule implements SpecRule {
             List<YamlNode> peers = spec.items("networkPolicy", list);
             for (int index = 0; index < peers.size(); index++) {
                 if (peers.get(index) instanceof Mapping peer) {
-                    peer(peer, "spec.networkPolicy." + list + "[" + index + "]", findings);
+                    checkPeer(peer, "spec.networkPolicy." + list + "[" + index + "]", findings);
                 }
             }
         }
     }
 
-    private static void peer(Mapping peer, String path, Findings findings) {
+    private static void checkPeer(Mapping peer, String path, Findings findings) {
         boolean selects = isSet(peer, "podSelector") || isSet(peer, "namespaceSelector");
         if (selects == isSet(peer, "ipBlock")) {
             findings.violation(
@@ -34,18 +34,18 @@ public final class NetworkPolicyRule implements SpecRule {
                             + " count: {} selects everything");
         }
         for (String selector : List.of("podSelector", "namespaceSelector")) {
-            peer.mapping(selector).ifPresent(mapping -> selector(mapping, path + "." + selector, findings));
+            peer.mapping(selector).ifPresent(mapping -> checkSelector(mapping, path + "." + selector, findings));
         }
-        peer.mapping("ipBlock").ifPresent(block -> ipBlock(block, path + ".ipBlock", findings));
+        peer.mapping("ipBlock").ifPresent(block -> checkIpBlock(block, path + ".ipBlock", findings));
     }
 
-    private static void ipBlock(Mapping block, String path, Findings findings) {
+    private static void checkIpBlock(Mapping block, String path, Findings findings) {
         Optional<Scalar> cidr = block.scalar("cidr");
-        cidr.ifPresent(range -> range(range, path, findings));
+        cidr.ifPresent(range -> checkRange(range, path, findings));
         Optional<AddressRange> whole = cidr.flatMap(range -> AddressRange.of(range.text()));
         for (YamlNode item : block.items("except")) {
             if (item instanceof Scalar except) {
-                range(except, path, findings);
+                checkRange(except, path, findings);
                 AddressRange.of(except.text())
                         .flatMap(part -> whole.filter(range -> !range.strictlyContains(part)))
                         .ifPresent(range -> findings.note(
@@ -57,7 +57,7 @@ public final class NetworkPolicyRule implements SpecRule {
         }
     }
 
-    private static void range(Scalar range, String path, Findings findings) {
+    private static void checkRange(Scalar range, String path, Findings findings) {
         if (AddressRange.isRange(range.text())) {
             AddressRange.warning(range.text()).ifPresent(text -> findings.note(range.location(), path, text));
         } else {
@@ -69,7 +69,7 @@ public final class NetworkPolicyRule implements SpecRule {
         return peer.find(field).filter(node -> !Scalars.isNull(node)).isPresent();
     }
 
-    private static void selector(Mapping selector, String path, Findings findings) {
+    private static void checkSelector(Mapping selector, String path, Findings findings) {
         if (!selector.fields().isEmpty()
                 && selector.fields().values().stream().map(Field::value).allMatch(Scalars::isNull)) {
             findings.note(selector.location(), path, "has no labels, and selects everything");

@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The values that servers have for keys that ensembled owns. A spec may repeat them, as a zoo.cfg from the manual of an application does.
- * The reader then drops the key, so that it restarts no server and reaches none in local mode, where paths and ports differ.
+ * The values of the zoo.cfg keys that ensembled owns. A spec may repeat these values, which happens when a zoo.cfg is
+ * copied from an application's manual. The reader then drops the key, so that it causes no restart and does not affect
+ * local mode, where paths and ports differ.
  */
 public final class OwnedValues {
     private static final Map<String, String> FIXED = Map.ofEntries(
@@ -34,11 +35,11 @@ public final class OwnedValues {
     public static boolean isRepeated(String key, Mapping spec) {
         return of(key, spec)
                 .flatMap(own -> spec.scalar("config", key)
-                        .filter(given -> meaning(given.text()).equals(meaning(own))))
+                        .filter(given -> normalize(given.text()).equals(normalize(own))))
                 .isPresent();
     }
 
-    /** Returns the value of an owned key; empty if the key has none, or no single one. */
+    /** Returns the value of an owned key; empty if the key is not set or has no single value. */
     public static Optional<String> of(String key, Mapping spec) {
         boolean sharesVolume = spec.mapping("adopt").isPresent()
                 && spec.mapping("adopt", "log").isEmpty();
@@ -59,12 +60,12 @@ public final class OwnedValues {
         };
     }
 
-    private static String text(Mapping mapping, String otherwise, String... path) {
-        return mapping.scalar(path).map(Scalar::text).orElse(otherwise);
+    private static String text(Mapping mapping, String defaultValue, String... path) {
+        return mapping.scalar(path).map(Scalar::text).orElse(defaultValue);
     }
 
-    /** kubectl turns an unquoted yes into true. */
-    private static String meaning(String value) {
+    /** Treats yes and no as booleans, because kubectl turns an unquoted yes into true. */
+    private static String normalize(String value) {
         return switch (value.toLowerCase(Locale.ROOT)) {
             case "yes", "true" -> "true";
             case "no", "false" -> "false";

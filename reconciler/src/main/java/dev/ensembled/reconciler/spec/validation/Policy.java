@@ -5,19 +5,18 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What an installation permits ensembles to do, whatever their files ask for. The servers run with the rights of a
- * namespace, and permission to push must not grant more than that. Therefore the defaults are narrow, and only the
- * daemon's configuration widens them.
+ * What an installation permits ensembles to do, whatever their files ask for. Servers run with the permissions of a
+ * namespace, and push access to the repository must not grant more than that. The defaults are therefore strict, and
+ * only the daemon's configuration can relax them.
  *
- * @param namespaces the namespaces that may contain ensembles; if empty, all except those of Kubernetes and of the
- *     daemon
- * @param ownNamespace the namespace of the daemon, if it is known
- * @param podSecurity the level of the Pod Security Standards that pods must meet
- * @param jvmOptions which options the servers' JVM may be given
- * @param serviceAccounts names of service accounts whose token pods may mount; {@code *} for any
- * @param secrets names of Secrets that pods may read; {@code *} for any
- * @param exposure where the Service for clients may be reachable
- * @param limit to which namespaces the source of a file is limited beyond that; empty if it is not, or for a resource that
+ * @param namespaces the namespaces that may contain ensembles; if empty, all except {@code kube-*} and the daemon's own
+ * @param ownNamespace the daemon's namespace, if known
+ * @param podSecurity the Pod Security Standards level that pods must meet
+ * @param jvmOptions which JVM options the servers may use
+ * @param serviceAccounts the service accounts whose tokens pods may mount; {@code *} for any
+ * @param secrets the Secrets that pods may read; {@code *} for any
+ * @param exposure from where the client Service may be reachable
+ * @param limit a further namespace restriction for the file's source; empty if the source has none, or the resource
  *     does not come from a file
  */
 public record Policy(
@@ -30,12 +29,12 @@ public record Policy(
         Exposure exposure,
         Optional<SourceLimit> limit) {
 
-    /** The policy if the daemon's configuration sets nothing. */
+    /** The policy of a daemon without policy settings. */
     public static final Policy DEFAULT = new Policy(
             Set.of(), Optional.empty(), PodSecurity.RESTRICTED, JvmOptions.SAFE, Set.of(), Set.of(), Exposure.CLUSTER);
 
     private static final String ANY = "*";
-    private static final String OF_KUBERNETES = "kube-";
+    private static final String SYSTEM_NAMESPACE_PREFIX = "kube-";
 
     public Policy {
         namespaces = Set.copyOf(namespaces);
@@ -61,10 +60,10 @@ public record Policy(
     }
 
     /**
-     * The namespaces that one source may touch.
+     * The namespaces to which one source is restricted.
      *
-     * @param source its name
-     * @param namespaces not empty
+     * @param source the source's name
+     * @param namespaces at least one namespace
      */
     public record SourceLimit(String source, Set<String> namespaces) {
         public SourceLimit {
@@ -82,7 +81,7 @@ public record Policy(
         }
     }
 
-    /** The levels of the Pod Security Standards, in order from the strictest. */
+    /** The Pod Security Standards levels, strictest first. */
     public enum PodSecurity {
         RESTRICTED,
         BASELINE,
@@ -94,25 +93,28 @@ public record Policy(
         }
     }
 
-    /** Which options of the JVM are accepted. */
+    /** Which JVM options are accepted. */
     public enum JvmOptions {
-        /** Options that are known neither to run code nor to write files elsewhere. */
+        /** Only options that are known not to run code or write files outside {@code /logs}. */
         SAFE,
         ANY
     }
 
-    /** Where an ensemble may be reachable. */
+    /** From where an ensemble may be reachable. */
     public enum Exposure {
         CLUSTER,
         EXTERNAL
     }
 
-    /** The same policy with ensembles in these namespaces only; with the default namespaces if the set is empty. */
-    public Policy in(Set<String> only) {
-        return new Policy(only, ownNamespace, podSecurity, jvmOptions, serviceAccounts, secrets, exposure, limit);
+    /** Returns a copy that allows only the given namespaces. An empty set selects the default namespaces. */
+    public Policy in(Set<String> allowed) {
+        return new Policy(allowed, ownNamespace, podSecurity, jvmOptions, serviceAccounts, secrets, exposure, limit);
     }
 
-    /** The same namespaces, in which pods and Services may do anything. Only to tell a spec that breaks the policy from one that breaks other rules. */
+    /**
+     * Returns a copy that keeps the namespace restrictions but lifts all others. Used only to distinguish policy
+     * violations from other validation errors.
+     */
     public Policy withoutLimitsOfPods() {
         return new Policy(
                 namespaces,
@@ -125,8 +127,8 @@ public record Policy(
                 limit);
     }
 
-    /** The same policy for the files of one source; with the namespaces of the installation if the set is empty. */
-    public Policy ofSource(String source, Set<String> only) {
+    /** Returns the policy for the files of one source. An empty set allows all of the installation's namespaces. */
+    public Policy ofSource(String source, Set<String> allowed) {
         return new Policy(
                 namespaces,
                 ownNamespace,
@@ -135,15 +137,15 @@ public record Policy(
                 serviceAccounts,
                 secrets,
                 exposure,
-                only.isEmpty() ? Optional.empty() : Optional.of(new SourceLimit(source, only)));
+                allowed.isEmpty() ? Optional.empty() : Optional.of(new SourceLimit(source, allowed)));
     }
 
-    /** Why a namespace may not contain ensembles of the source; empty if it may. */
+    /** Returns why the source may not define ensembles in a namespace; empty if it may. */
     Optional<String> whyNot(String namespace) {
-        return whyNotHere(namespace).or(() -> limit.flatMap(one -> one.whyNot(namespace)));
+        return whyNotInInstallation(namespace).or(() -> limit.flatMap(sourceLimit -> sourceLimit.whyNot(namespace)));
     }
 
-    private Optional<String> whyNotHere(String namespace) {
+    private Optional<String> whyNotInInstallation(String namespace) {
         if (namespaces.contains(namespace)) {
             return Optional.empty();
         }
@@ -152,7 +154,7 @@ public record Policy(
                     "ensembles are not allowed in " + namespace + ", only in " + new java.util.TreeSet<>(namespaces)
                             + ": choose one of these, or let the daemon manage another one (ENSEMBLED_NAMESPACES)");
         }
-        if (namespace.startsWith(OF_KUBERNETES)) {
+        if (namespace.startsWith(SYSTEM_NAMESPACE_PREFIX)) {
             return Optional.of("ensembles are not allowed in " + namespace
                     + ", a namespace of Kubernetes itself, unless the daemon's policy lists it (ENSEMBLED_NAMESPACES)");
         }

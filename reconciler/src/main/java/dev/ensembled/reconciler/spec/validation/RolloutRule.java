@@ -7,7 +7,7 @@ import dev.ensembled.reconciler.spec.yaml.YamlNode.Scalar;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The times of a rollout are consistent with each other. */
+/** Checks that the progress deadline is longer than the settle period. */
 public final class RolloutRule implements SpecRule {
     private static final Duration DEFAULT_SETTLE = RolloutSpec.DEFAULT.settle();
     private static final Duration DEFAULT_DEADLINE = RolloutSpec.DEFAULT.progressDeadline();
@@ -29,9 +29,9 @@ public final class RolloutRule implements SpecRule {
                         .formatted(DurationText.format(deadlineTime.get()), DurationText.format(settleTime.get())));
     }
 
-    private static Optional<Duration> time(Optional<Scalar> scalar, Duration otherwise) {
+    private static Optional<Duration> time(Optional<Scalar> scalar, Duration defaultValue) {
         return scalar.isEmpty()
-                ? Optional.of(otherwise)
+                ? Optional.of(defaultValue)
                 : DurationText.parse(scalar.get().text());
     }
 }

@@ -16,10 +16,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/** Compares single values with the generated schema. */
+/** Validates scalar values against the generated schema. */
 final class ScalarCheck {
-    /** The meaning of the patterns of the schema, for people. */
-    private static final Map<String, String> FORMS = Map.ofEntries(
+    /** Describes each of the schema's patterns for error messages. */
+    private static final Map<String, String> PATTERN_DESCRIPTIONS = Map.ofEntries(
             entry(DurationText.PATTERN, "a duration such as 5s, 5m or 1h30m"),
             entry(EnsembleSpec.BYTES_PATTERN, "a size such as 512Mi or 10Gi"),
             entry(EnsembleSpec.VERSION_PATTERN, "a full version such as 3.9.5"),
@@ -39,20 +39,20 @@ final class ScalarCheck {
 
     void check(Scalar scalar, FieldSchema schema, String path) {
         if (schema.pattern().filter(RestoreSpec.BACKUP_PATTERN::equals).isPresent()) {
-            backupTime(scalar, path);
+            checkBackupTime(scalar, path);
             return;
         }
         switch (schema.type().orElse("scalar")) {
-            case "integer" -> integer(scalar, schema, path);
+            case "integer" -> checkInteger(scalar, schema, path);
             case "boolean" ->
                 require(Scalars::isBoolean, "true or false", scalar, path, Scalars.hint(scalar, ScalarKind.BOOLEAN));
-            case "string" -> string(scalar, schema, path);
-            default -> length(scalar, schema, path);
+            case "string" -> checkString(scalar, schema, path);
+            default -> checkLength(scalar, schema, path);
         }
     }
 
-    /** A file may have more spellings than the resource. */
-    private void backupTime(Scalar scalar, String path) {
+    /** A file may use more time formats than the CRD's pattern allows. */
+    private void checkBackupTime(Scalar scalar, String path) {
         try {
             BackupTime.of(scalar.text());
         } catch (IllegalArgumentException e) {
@@ -60,8 +60,8 @@ final class ScalarCheck {
         }
     }
 
-    /** What the schema expects, for people. */
-    static String wanted(FieldSchema schema) {
+    /** Describes the expected value for an error message. */
+    static String expected(FieldSchema schema) {
         if (schema.type().isEmpty()) {
             return "a single value";
         }
@@ -70,48 +70,47 @@ final class ScalarCheck {
             case "boolean" -> "true or false";
             default ->
                 schema.allowed().isEmpty()
-                        ? schema.pattern().map(ScalarCheck::form).orElse("a string")
+                        ? schema.pattern().map(ScalarCheck::describePattern).orElse("a string")
                         : String.join(" or ", schema.allowed());
         };
     }
 
-    private static String form(String pattern) {
-        return FORMS.getOrDefault(pattern, "a string that matches " + pattern);
+    private static String describePattern(String pattern) {
+        return PATTERN_DESCRIPTIONS.getOrDefault(pattern, "a string that matches " + pattern);
     }
 
-    private void require(Predicate<Scalar> condition, String wanted, Scalar scalar, String path, String hint) {
+    private void require(Predicate<Scalar> condition, String expected, Scalar scalar, String path, String hint) {
         if (!condition.test(scalar)) {
-            findings.violation(scalar.location(), path, "must be " + wanted + ", not " + Scalars.shown(scalar) + hint);
+            findings.violation(
+                    scalar.location(), path, "must be " + expected + ", not " + Scalars.shown(scalar) + hint);
         }
     }
 
-    private void integer(Scalar scalar, FieldSchema schema, String path) {
+    private void checkInteger(Scalar scalar, FieldSchema schema, String path) {
         Optional<BigInteger> number = Scalars.integer(scalar);
         if (number.isEmpty()) {
             require(Scalars::isInteger, "a whole number", scalar, path, Scalars.hint(scalar, ScalarKind.INTEGER));
             return;
         }
-        BigInteger least = schema.minimum().orElse(BigInteger.valueOf(Integer.MIN_VALUE));
-        BigInteger most = schema.maximum().orElse(BigInteger.valueOf(Integer.MAX_VALUE));
-        if (number.get().compareTo(least) < 0 || number.get().compareTo(most) > 0) {
+        BigInteger min = schema.minimum().orElse(BigInteger.valueOf(Integer.MIN_VALUE));
+        BigInteger max = schema.maximum().orElse(BigInteger.valueOf(Integer.MAX_VALUE));
+        if (number.get().compareTo(min) < 0 || number.get().compareTo(max) > 0) {
             findings.violation(
-                    scalar.location(),
-                    path,
-                    "must be from " + least + " to " + most + ", not " + Scalars.shown(scalar));
+                    scalar.location(), path, "must be from " + min + " to " + max + ", not " + Scalars.shown(scalar));
         }
     }
 
-    private void string(Scalar scalar, FieldSchema schema, String path) {
+    private void checkString(Scalar scalar, FieldSchema schema, String path) {
         if (scalar.kind() != ScalarKind.STRING) {
             boolean free = schema.pattern().isEmpty() && schema.allowed().isEmpty();
             findings.violation(
                     scalar.location(),
                     path,
-                    "must be " + wanted(schema) + ", not " + scalar.describe()
+                    "must be " + expected(schema) + ", not " + scalar.describe()
                             + (free ? Scalars.hint(scalar, ScalarKind.STRING) : ""));
             return;
         }
-        if (!length(scalar, schema, path)) {
+        if (!checkLength(scalar, schema, path)) {
             return;
         }
         List<String> values = schema.allowed();
@@ -124,20 +123,20 @@ final class ScalarCheck {
         }
         schema.pattern().ifPresent(form -> {
             Pattern pattern = Pattern.compile(form);
-            require(value -> pattern.matcher(value.text()).matches(), form(form), scalar, path, "");
+            require(value -> pattern.matcher(value.text()).matches(), describePattern(form), scalar, path, "");
         });
     }
 
-    private boolean length(Scalar scalar, FieldSchema schema, String path) {
+    private boolean checkLength(Scalar scalar, FieldSchema schema, String path) {
         int length = scalar.text().length();
-        int most = schema.maxLength().orElse(Integer.MAX_VALUE);
-        if (length > most) {
-            findings.violation(scalar.location(), path, "must have at most " + most + " characters, not " + length);
+        int max = schema.maxLength().orElse(Integer.MAX_VALUE);
+        if (length > max) {
+            findings.violation(scalar.location(), path, "must have at most " + max + " characters, not " + length);
         }
-        boolean enough = length >= schema.minLength().orElse(0);
-        if (!enough) {
-            require(value -> false, wanted(schema), scalar, path, "");
+        boolean longEnough = length >= schema.minLength().orElse(0);
+        if (!longEnough) {
+            require(value -> false, expected(schema), scalar, path, "");
         }
-        return length <= most && enough;
+        return length <= max && longEnough;
     }
 }

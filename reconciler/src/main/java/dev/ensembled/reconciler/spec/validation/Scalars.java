@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Reads numbers and booleans in the one spelling on which all YAML readers agree. YAML 1.1 also reads {@code yes},
+ * Reads numbers and booleans only in the spelling on which all YAML parsers agree. YAML 1.1 also reads {@code yes},
  * {@code 010}, {@code 1_000} and {@code 1:30} as booleans and numbers, and YAML 1.2 does not.
  */
 public final class Scalars {
@@ -18,12 +18,12 @@ public final class Scalars {
 
     private static final Pattern FRACTION = Pattern.compile("-?(0|[1-9][0-9]*)\\.[0-9]+([eE][-+]?[0-9]{1,2})?");
 
-    /** Longer numbers are in no range. */
+    /** Longer numbers are out of range for every field. */
     private static final Pattern DIGITS = Pattern.compile("[-+]?[0-9]{1,18}([eE]\\+?[0-9])?");
 
     private Scalars() {}
 
-    /** Whether all YAML readers agree on the value. */
+    /** Whether all YAML parsers agree on the value. */
     public static boolean isPlain(Scalar scalar) {
         return switch (scalar.kind()) {
             case BOOLEAN -> isBoolean(scalar);
@@ -33,13 +33,13 @@ public final class Scalars {
         };
     }
 
-    /** How to write the value that was probably meant, for the end of a message; empty if nothing of the wanted kind was. */
-    public static String hint(Scalar scalar, ScalarKind wanted) {
+    /** Returns a message suffix that shows how to write the intended value; empty if there is no likely correction. */
+    public static String hint(Scalar scalar, ScalarKind expected) {
         boolean quoted = scalar.kind() == ScalarKind.STRING;
-        if (wanted == ScalarKind.STRING) {
+        if (expected == ScalarKind.STRING) {
             return quoted ? "" : ": put it in quotes";
         }
-        String value = wanted == ScalarKind.BOOLEAN ? booleanOf(scalar.text()) : numberOf(scalar);
+        String value = expected == ScalarKind.BOOLEAN ? booleanOf(scalar.text()) : numberOf(scalar);
         return value.isEmpty() ? "" : ": write " + value + (quoted ? " without quotes" : "");
     }
 
@@ -64,7 +64,7 @@ public final class Scalars {
         return decimal.toString();
     }
 
-    /** The value as in the file, for people. */
+    /** Formats a value for a message, as it appears in the file. */
     public static String shown(Scalar scalar) {
         String text = scalar.text().length() > 60 ? scalar.text().substring(0, 60) + "..." : scalar.text();
         return scalar.kind() == ScalarKind.STRING ? "\"" + text + "\"" : text;
@@ -75,7 +75,6 @@ public final class Scalars {
         return node instanceof Scalar scalar && scalar.kind() == ScalarKind.NULL;
     }
 
-    /** Whether a scalar is true. */
     public static boolean isTrue(Scalar scalar) {
         return isBoolean(scalar) && scalar.text().equals("true");
     }

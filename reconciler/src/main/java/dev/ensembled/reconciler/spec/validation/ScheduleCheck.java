@@ -13,12 +13,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A cron expression with its time zone.
+ * Validates a cron expression and its time zone.
  *
- * @param verb what happens at these times, such as "opens"
+ * @param verb what happens at the scheduled times, such as "opens"; used in messages
  */
 record ScheduleCheck(String verb, Findings findings) {
-    /** The schema refuses longer expressions. */
+    /** The schema rejects longer expressions. */
     private static final int MAX_CRON_LENGTH = 128;
 
     private static final Pattern SHORT_NAME = Pattern.compile("[A-Za-z]{2,4}|([A-Za-z]{3})?[-+][0-9:]+");
@@ -29,11 +29,11 @@ record ScheduleCheck(String verb, Findings findings) {
 
     /** Checks the fields {@code cron} and {@code timeZone}; the path ends with a dot. */
     void check(Mapping schedule, String path) {
-        schedule.string("cron").ifPresent(cron -> cron(cron, path + "cron"));
-        schedule.string("timeZone").ifPresent(zone -> timeZone(zone, path + "timeZone"));
+        schedule.string("cron").ifPresent(cron -> checkCron(cron, path + "cron"));
+        schedule.string("timeZone").ifPresent(zone -> checkTimeZone(zone, path + "timeZone"));
     }
 
-    private void cron(Scalar cron, String path) {
+    private void checkCron(Scalar cron, String path) {
         if (cron.text().length() > MAX_CRON_LENGTH) {
             return;
         }
@@ -51,14 +51,15 @@ record ScheduleCheck(String verb, Findings findings) {
             findings.violation(
                     cron.location(),
                     path,
-                    "is not a valid schedule: " + otherForm(cron.text().strip()).orElse(e.getMessage())
+                    "is not a valid schedule: "
+                            + explainOtherSyntax(cron.text().strip()).orElse(e.getMessage())
                             + ". The fields are minute, hour, day of the month, month"
                             + " and day of the week, such as 0 2 * * 1-5 for 02:00 from Monday to Friday");
         }
     }
 
-    /** Explains a schedule in the form of another scheduler, and shows it in five fields where it has such a form. */
-    private static Optional<String> otherForm(String text) {
+    /** Recognizes the syntax of other schedulers, and suggests the five-field equivalent if there is one. */
+    private static Optional<String> explainOtherSyntax(String text) {
         List<String> fields = List.of(text.split("\\s+", -1));
         Matcher zone = ZONE_PREFIX.matcher(text);
         Matcher clock = CLOCK.matcher(text);
@@ -77,12 +78,14 @@ record ScheduleCheck(String verb, Findings findings) {
             return Optional.of(
                     "the macros are @hourly, @daily, @weekly, @monthly and @yearly; for an interval, write a step such as \"0 */6 * * *\"");
         }
-        return fields.size() > 5 ? Optional.of(tooMany(fields)) : Optional.empty();
+        return fields.size() > 5 ? Optional.of(explainExtraFields(fields)) : Optional.empty();
     }
 
-    /** Spring and Quartz begin with the seconds. Quartz and Amazon end with the year, and a crontab with the command. */
-    private static String tooMany(List<String> fields) {
-        // In Amazon's form, one of the days is a question mark: the third or the fifth field.
+    /**
+     * Spring and Quartz start with a seconds field. Quartz and AWS end with the year, and a crontab with the command.
+     */
+    private static String explainExtraFields(List<String> fields) {
+        // In the AWS syntax, one of the two day fields (the third or the fifth) is a question mark.
         boolean year = fields.size() == 6
                 && (fields.get(2).equals("?") || fields.get(4).equals("?"));
         String withoutFirst = String.join(" ", fields.subList(1, 6));
@@ -92,15 +95,15 @@ record ScheduleCheck(String verb, Findings findings) {
         if (!CronSchedule.isValid(five)) {
             return cause;
         }
-        // Quartz and Amazon count the days of the week from 1.
+        // Quartz and AWS number the days of the week from 1.
         boolean numbered = fields.contains("?") && five.matches(".* \\S*[0-9]\\S*");
         return cause + ": write \"" + CronSchedule.fields(five) + "\""
                 + (numbered ? ", and check the day of the week: 1 is Monday" : "");
     }
 
-    private void timeZone(Scalar zone, String path) {
+    private void checkTimeZone(Scalar zone, String path) {
         Set<String> known = ZoneId.getAvailableZoneIds();
-        // Later versions of Java know EST, too, as the time of Panama, which has no daylight saving.
+        // Newer Java versions also accept EST, but as Panama's time zone, which has no daylight saving time.
         if (!known.contains(zone.text()) || ZoneId.SHORT_IDS.containsKey(zone.text())) {
             findings.violation(
                     zone.location(),
@@ -118,7 +121,7 @@ record ScheduleCheck(String verb, Findings findings) {
         }
     }
 
-    /** Of short names and offsets, the next one by spelling can be hours away. */
+    /** Abbreviations and offsets get no spelling suggestion, because the closest match can be hours away. */
     private static String hint(String zone) {
         Set<String> known = ZoneId.getAvailableZoneIds();
         if (SHORT_NAME.matcher(zone).matches() && known.stream().noneMatch(zone::equalsIgnoreCase)) {

@@ -12,9 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Compares a document with the generated schema: fields and types, and scalars by {@link ScalarCheck}. A field without
- * a value counts as absent, as in the API server. Parts that the schema does not describe, such as the pod template,
- * are checked by rules.
+ * Validates a document's fields and types against the generated schema, and delegates scalars to {@link ScalarCheck}. A
+ * null field counts as absent, as in the API server. Rules validate the parts that the schema leaves open, such as the
+ * pod template.
  */
 public final class SchemaCheck {
     private static final Pattern LINE = Pattern.compile("(?m)^\\h*+([A-Za-z][\\w.]*+)\\h*+[=:]\\h*+[^#\\s]++(?:\\h|$)");
@@ -26,7 +26,7 @@ public final class SchemaCheck {
     /**
      * Creates a check.
      *
-     * @param places returns where an unknown field belongs that other tools have there, by its path in the spec
+     * @param places maps the spec path of a field known from other tools to the field to use instead
      */
     public SchemaCheck(Findings findings, Function<String, Optional<String>> places) {
         this.findings = findings;
@@ -39,17 +39,17 @@ public final class SchemaCheck {
             return;
         }
         switch (schema.type().orElse("scalar")) {
-            case "object" -> object(node, schema, path);
-            case "array" -> array(node, schema, path);
-            default -> scalar(node, schema, path);
+            case "object" -> checkObject(node, schema, path);
+            case "array" -> checkArray(node, schema, path);
+            default -> checkScalar(node, schema, path);
         }
     }
 
-    private void object(YamlNode node, FieldSchema schema, String path) {
+    private void checkObject(YamlNode node, FieldSchema schema, String path) {
         if (!(node instanceof Mapping mapping)) {
             String hint = lineHint(node);
             if (hint.isEmpty() && node instanceof Scalar value) {
-                hint = SectionHints.forValue(path, value, schema, this::takes);
+                hint = SectionHints.forValue(path, value, schema, this::accepts);
             }
             findings.violation(
                     node.location(), path, "must be a mapping of fields to values, not " + node.describe() + hint);
@@ -58,25 +58,25 @@ public final class SchemaCheck {
         if (schema.isOpen()) {
             return;
         }
-        int most = schema.maxProperties().orElse(Integer.MAX_VALUE);
-        if (mapping.fields().size() > most) {
-            findings.violation(node.location(), path, "must have at most " + most + " entries");
+        int max = schema.maxProperties().orElse(Integer.MAX_VALUE);
+        if (mapping.fields().size() > max) {
+            findings.violation(node.location(), path, "must have at most " + max + " entries");
             return;
         }
         Optional<FieldSchema> values = schema.values();
         if (values.isPresent()) {
             mapping.fields().forEach((key, field) -> {
                 if (isNull(field.value()) && values.get().type().isPresent()) {
-                    empty(field.value(), path + "." + key);
+                    rejectEmpty(field.value(), path + "." + key);
                 }
                 check(field.value(), values.get(), path + "." + key);
             });
             return;
         }
-        fields(mapping, schema, path);
+        checkFields(mapping, schema, path);
     }
 
-    /** For the lines of a file, as zoo.cfg, which other tools take as one text. */
+    /** A hint for a file such as zoo.cfg that was pasted as one block of text, which other tools accept. */
     private static String lineHint(YamlNode node) {
         Matcher line = LINE.matcher(node instanceof Scalar text ? text.text() : "");
         return line.find()
@@ -84,7 +84,7 @@ public final class SchemaCheck {
                 : "";
     }
 
-    private void fields(Mapping mapping, FieldSchema schema, String path) {
+    private void checkFields(Mapping mapping, FieldSchema schema, String path) {
         Set<String> known = schema.fields();
         mapping.fields().forEach((key, field) -> {
             if (known.contains(key)) {
@@ -104,12 +104,15 @@ public final class SchemaCheck {
         }
     }
 
-    /** What to write instead of an unknown field, which is tried before: a similar name must be free, and take this value. */
+    /**
+     * Suggests a replacement for an unknown field. A similar name is suggested only if it is unset and accepts the
+     * value.
+     */
     private String hint(String path, YamlNode value, Mapping mapping, FieldSchema schema) {
         String key = path.substring(path.lastIndexOf('.') + 1);
-        Optional<String> switched = SectionHints.forSwitch(path.substring(0, path.lastIndexOf('.')), key, value);
-        if (switched.isPresent()) {
-            return switched.get();
+        Optional<String> switchHint = SectionHints.forSwitch(path.substring(0, path.lastIndexOf('.')), key, value);
+        if (switchHint.isPresent()) {
+            return switchHint.get();
         }
         Optional<String> place = places.apply(path.substring(path.indexOf('.') + 1));
         if (place.isPresent()) {
@@ -121,15 +124,15 @@ public final class SchemaCheck {
         if (similar.filter(mapping.fields()::containsKey).isPresent()) {
             return ": " + similar.get() + " is set as well, remove this one";
         }
-        return similar.filter(name -> takes(schema.field(name), value))
+        return similar.filter(name -> accepts(schema.field(name), value))
                 .map(name -> ": did you mean " + name + "?")
                 .orElse("");
     }
 
-    private boolean takes(FieldSchema field, YamlNode value) {
-        Findings tried = new Findings("");
-        new SchemaCheck(tried, places).check(value, field, "");
-        return tried.violations().stream()
+    private boolean accepts(FieldSchema field, YamlNode value) {
+        Findings trial = new Findings("");
+        new SchemaCheck(trial, places).check(value, field, "");
+        return trial.violations().stream()
                 .noneMatch(violation -> violation.field().isEmpty());
     }
 
@@ -137,34 +140,34 @@ public final class SchemaCheck {
         return node instanceof Scalar scalar && scalar.kind() == ScalarKind.NULL;
     }
 
-    private void array(YamlNode node, FieldSchema schema, String path) {
+    private void checkArray(YamlNode node, FieldSchema schema, String path) {
         if (!(node instanceof Sequence sequence)) {
             String item = node instanceof Scalar value ? Scalars.shown(value) : "{...}";
-            String hint = takes(schema.items(), node) ? ": write [" + item + "]" : "";
+            String hint = accepts(schema.items(), node) ? ": write [" + item + "]" : "";
             findings.violation(node.location(), path, "must be a list, not " + node.describe() + hint);
             return;
         }
-        int most = schema.maxItems().orElse(Integer.MAX_VALUE);
-        if (sequence.items().size() > most) {
-            findings.violation(node.location(), path, "must have at most " + most + " items");
+        int max = schema.maxItems().orElse(Integer.MAX_VALUE);
+        if (sequence.items().size() > max) {
+            findings.violation(node.location(), path, "must have at most " + max + " items");
         }
         FieldSchema items = schema.items();
         for (int index = 0; index < sequence.items().size(); index++) {
             YamlNode item = sequence.items().get(index);
             String itemPath = path + "[" + index + "]";
             if (isNull(item)) {
-                empty(item, itemPath);
+                rejectEmpty(item, itemPath);
             } else {
                 check(item, items, itemPath);
             }
         }
     }
 
-    private void empty(YamlNode node, String path) {
+    private void rejectEmpty(YamlNode node, String path) {
         findings.violation(node.location(), path, "must not be empty: set a value, or remove it");
     }
 
-    private void scalar(YamlNode node, FieldSchema schema, String path) {
+    private void checkScalar(YamlNode node, FieldSchema schema, String path) {
         if (node instanceof Scalar scalar) {
             scalars.check(scalar, schema, path);
         } else {
@@ -175,7 +178,9 @@ public final class SchemaCheck {
                             + mapping.fields().keySet().iterator().next() + " as one key"
                     : "";
             findings.violation(
-                    node.location(), path, "must be " + ScalarCheck.wanted(schema) + ", not " + node.describe() + hint);
+                    node.location(),
+                    path,
+                    "must be " + ScalarCheck.expected(schema) + ", not " + node.describe() + hint);
         }
     }
 }

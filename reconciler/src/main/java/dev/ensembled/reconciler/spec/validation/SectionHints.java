@@ -9,9 +9,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 
-/** What to write instead of a switch or a single value, where the spec has a mapping. Advice never reverses what was meant. */
+/**
+ * Hints for a boolean or other scalar in a place where the spec expects a mapping. A hint never suggests the opposite
+ * of what the user meant.
+ */
 final class SectionHints {
-    /** The mappings that turn something on by being set, each with its shortest form. */
+    /** The sections whose presence enables a feature, each with its shortest form. */
     private static final Map<String, String> TURNED_ON = Map.of(
             "spec.backup", "backup: {}",
             "spec.metrics", "metrics: {}",
@@ -20,7 +23,7 @@ final class SectionHints {
             "spec.tls", "tls: {client: {}, quorum: true}",
             "spec.tls.client", "client: {}");
 
-    /** The field that a single value in the place of a mapping stands for. */
+    /** The field that the user probably meant by writing a scalar instead of a section. */
     private static final Map<String, String> MAIN_FIELD = Map.of(
             "spec.backup", "cron",
             "spec.backup.keep", "last",
@@ -37,7 +40,7 @@ final class SectionHints {
 
     private SectionHints() {}
 
-    /** Returns the advice for an unknown field such as {@code enabled}; empty if it is no switch of such a mapping. */
+    /** Returns the hint for an unknown field such as {@code enabled}; empty if the field is not an on/off switch. */
     static Optional<String> forSwitch(String section, String key, YamlNode value) {
         if (!TURNED_ON.containsKey(section)) {
             return Optional.empty();
@@ -46,24 +49,26 @@ final class SectionHints {
             Optional<Boolean> set = value instanceof Scalar scalar ? meansOn(scalar.text()) : Optional.empty();
             String on = "remove this field, " + TURNED_ON.get(section) + " turns it on";
             return ": "
-                    + set.map(yes -> yes.equals(positive) ? on : off(section)).orElse(on + "; " + off(section));
+                    + set.map(yes -> yes.equals(positive) ? on : howToDisable(section))
+                            .orElse(on + "; " + howToDisable(section));
         });
     }
 
     /**
-     * Returns the advice for a single value in the place of a mapping.
+     * Returns the hint for a scalar in place of a mapping.
      *
-     * @param takes whether a field accepts a value
+     * @param accepts whether a field accepts a value
      */
-    static String forValue(String section, Scalar value, FieldSchema schema, BiPredicate<FieldSchema, YamlNode> takes) {
+    static String forValue(
+            String section, Scalar value, FieldSchema schema, BiPredicate<FieldSchema, YamlNode> accepts) {
         Optional<Boolean> on = meansOn(value.text()).filter(any -> TURNED_ON.containsKey(section));
         if (on.isPresent()) {
-            return ": " + (on.get() ? TURNED_ON.get(section) + " turns it on" : off(section));
+            return ": " + (on.get() ? TURNED_ON.get(section) + " turns it on" : howToDisable(section));
         }
         String name = section.substring(section.lastIndexOf('.') + 1);
         String field = MAIN_FIELD.get(section);
         if (field != null
-                && takes.test(schema.field(field), value)
+                && accepts.test(schema.field(field), value)
                 && (!field.equals("cron") || CronSchedule.isValid(value.text()))) {
             return ": write " + name + ": {" + field + ": " + Scalars.shown(value) + "}";
         }
@@ -72,7 +77,7 @@ final class SectionHints {
                 : ": write {FIELD: VALUE}, with the fields " + String.join(", ", schema.fields());
     }
 
-    private static String off(String section) {
+    private static String howToDisable(String section) {
         return "to turn it off, leave out " + section + " with all its fields";
     }
 

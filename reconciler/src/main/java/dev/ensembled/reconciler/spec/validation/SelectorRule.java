@@ -12,14 +12,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Labels, the keys of annotations, the selectors of labels, and tolerations are as the API server accepts them, wherever they are in a spec. */
+/** Checks that the API server will accept the labels, annotation keys, label selectors and tolerations in a spec. */
 public final class SelectorRule implements SpecRule {
     private static final int MAX_KEY_LENGTH = 317;
     private static final int MAX_VALUE_LENGTH = 63;
     private static final Pattern KEY = Pattern.compile(EnsembleSpec.LABEL_KEY_PATTERN);
     private static final Pattern VALUE = Pattern.compile("([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?");
-    private static final Set<String> OF_LABELS = Set.of("matchLabels", "nodeSelector");
-    private static final Set<String> WITHOUT_VALUES = Set.of("Exists", "DoesNotExist");
+    private static final Set<String> LABEL_MAP_FIELDS = Set.of("matchLabels", "nodeSelector");
+    private static final Set<String> VALUELESS_OPERATORS = Set.of("Exists", "DoesNotExist");
 
     static boolean isKey(String text) {
         return text.length() <= MAX_KEY_LENGTH && KEY.matcher(text).matches();
@@ -31,62 +31,63 @@ public final class SelectorRule implements SpecRule {
 
     @Override
     public void check(Mapping spec, Findings findings) {
-        spec.mapping("networkPolicy").ifPresent(policy -> node(policy, "spec.networkPolicy", findings));
-        spec.mapping("podTemplate", "spec").ifPresent(pod -> node(pod, "spec.podTemplate.spec", findings));
-        spec.mapping("podTemplate", "metadata").ifPresent(pod -> metadata(pod, "spec.podTemplate.metadata", findings));
-        spec.mapping("service").ifPresent(service -> metadata(service, "spec.service", findings));
+        spec.mapping("networkPolicy").ifPresent(policy -> checkNode(policy, "spec.networkPolicy", findings));
+        spec.mapping("podTemplate", "spec").ifPresent(pod -> checkNode(pod, "spec.podTemplate.spec", findings));
+        spec.mapping("podTemplate", "metadata")
+                .ifPresent(pod -> checkMetadata(pod, "spec.podTemplate.metadata", findings));
+        spec.mapping("service").ifPresent(service -> checkMetadata(service, "spec.service", findings));
     }
 
-    private static void metadata(Mapping metadata, String path, Findings findings) {
-        metadata.mapping("labels").ifPresent(labels -> labels(labels, path + ".labels", findings));
+    private static void checkMetadata(Mapping metadata, String path, Findings findings) {
+        metadata.mapping("labels").ifPresent(labels -> checkLabels(labels, path + ".labels", findings));
         metadata.mapping("annotations")
                 .ifPresent(annotations -> annotations.fields().forEach((key, field) -> {
                     if (!isKey(key.toLowerCase(Locale.ROOT))) {
-                        refuseKey(field.key(), path + ".annotations." + key, findings);
+                        rejectKey(field.key(), path + ".annotations." + key, findings);
                     }
                 }));
     }
 
-    private static void node(YamlNode node, String path, Findings findings) {
+    private static void checkNode(YamlNode node, String path, Findings findings) {
         if (node instanceof Mapping mapping) {
             mapping.fields().forEach((key, field) -> {
-                String below = path + "." + key;
-                if (OF_LABELS.contains(key) && field.value() instanceof Mapping labels) {
-                    labels(labels, below, findings);
+                String childPath = path + "." + key;
+                if (LABEL_MAP_FIELDS.contains(key) && field.value() instanceof Mapping labels) {
+                    checkLabels(labels, childPath, findings);
                 } else {
-                    node(field.value(), below, findings);
+                    checkNode(field.value(), childPath, findings);
                 }
             });
         } else if (node instanceof Sequence sequence) {
             for (int index = 0; index < sequence.items().size(); index++) {
                 String item = path + "[" + index + "]";
-                node(sequence.items().get(index), item, findings);
+                checkNode(sequence.items().get(index), item, findings);
                 if (sequence.items().get(index) instanceof Mapping mapping) {
-                    objection(mapping, path.substring(path.lastIndexOf('.') + 1))
+                    findError(mapping, path.substring(path.lastIndexOf('.') + 1))
                             .ifPresent(text -> findings.violation(mapping.location(), item, text));
                 }
             }
         }
     }
 
-    private static void labels(Mapping labels, String path, Findings findings) {
-        labels.fields().forEach((key, field) -> label(key, field, path + "." + key, findings));
+    private static void checkLabels(Mapping labels, String path, Findings findings) {
+        labels.fields().forEach((key, field) -> checkLabel(key, field, path + "." + key, findings));
     }
 
-    private static void label(String key, Field field, String path, Findings findings) {
+    private static void checkLabel(String key, Field field, String path, Findings findings) {
         if (!isKey(key)) {
-            refuseKey(field.key(), path, findings);
+            rejectKey(field.key(), path, findings);
         }
         if (field.value() instanceof Scalar value && !isValue(value.text())) {
-            refuseValue(value.location(), path, findings);
+            rejectValue(value.location(), path, findings);
         }
     }
 
-    static void refuseKey(Location location, String path, Findings findings) {
+    static void rejectKey(Location location, String path, Findings findings) {
         findings.violation(location, path, "must be a qualified name, such as example.com/team");
     }
 
-    static void refuseValue(Location location, String path, Findings findings) {
+    static void rejectValue(Location location, String path, Findings findings) {
         findings.violation(
                 location,
                 path,
@@ -94,18 +95,18 @@ public final class SelectorRule implements SpecRule {
                         + " and begin and end with a letter or digit");
     }
 
-    private static Optional<String> objection(Mapping item, String list) {
+    private static Optional<String> findError(Mapping item, String list) {
         String operator = item.string("operator").map(Scalar::text).orElse("");
         if (list.equals("matchExpressions") && !operator.isEmpty()) {
             boolean hasValues = !item.items("values").isEmpty();
-            return hasValues != WITHOUT_VALUES.contains(operator)
+            return hasValues != VALUELESS_OPERATORS.contains(operator)
                     ? Optional.empty()
                     : Optional.of((hasValues ? "must have no values with " : "must have values with ") + operator);
         }
-        return list.equals("tolerations") ? ofToleration(item, operator) : Optional.empty();
+        return list.equals("tolerations") ? findTolerationError(item, operator) : Optional.empty();
     }
 
-    private static Optional<String> ofToleration(Mapping toleration, String operator) {
+    private static Optional<String> findTolerationError(Mapping toleration, String operator) {
         if (operator.equals("Exists") && has(toleration, "value")) {
             return Optional.of("must have no value with the operator Exists: remove the value, or use Equal");
         }

@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The ports on which a server listens, by what they are for. Ports that the spec does not set have their defaults.
+ * The ports on which a server listens. Ports that the spec does not set have their defaults.
  *
- * @param byUse the port as text; without uses that the spec does not turn on
+ * @param byUse maps each purpose to its port, as text; disabled features are omitted
  */
 public record ServerPorts(Map<String, String> byUse) {
     private static final String METRICS = "metrics";
@@ -36,16 +36,16 @@ public record ServerPorts(Map<String, String> byUse) {
         return new ServerPorts(ports);
     }
 
-    private static String text(Mapping spec, int otherwise, String... path) {
-        return spec.scalar(path).map(Scalar::text).orElse(Integer.toString(otherwise));
+    private static String text(Mapping spec, int defaultPort, String... path) {
+        return spec.scalar(path).map(Scalar::text).orElse(Integer.toString(defaultPort));
     }
 
-    /** Reports if the port that a part of the spec sets has another use, too. */
+    /** Reports a conflict between the metrics port and any other port. */
     static void checkMetrics(Mapping spec, Findings findings) {
         check(spec, METRICS, findings, "metrics");
     }
 
-    /** Reports if the port for clients with TLS has another use, too. */
+    /** Reports a conflict between the client TLS port and any other port. */
     static void checkClientTls(Mapping spec, Findings findings) {
         check(spec, CLIENT_TLS, findings, "tls", "client");
     }
@@ -53,7 +53,7 @@ public record ServerPorts(Map<String, String> byUse) {
     private static void check(Mapping spec, String use, Findings findings, String... path) {
         spec.mapping(path).ifPresent(part -> {
             Location location = part.scalar("port").map(Scalar::location).orElse(part.location());
-            of(spec).otherUse(use)
+            of(spec).conflictingUse(use)
                     .ifPresent(other -> findings.violation(
                             location,
                             "spec." + String.join(".", path) + ".port",
@@ -61,7 +61,7 @@ public record ServerPorts(Map<String, String> byUse) {
         });
     }
 
-    private Optional<String> otherUse(String use) {
+    private Optional<String> conflictingUse(String use) {
         return byUse.entrySet().stream()
                 .filter(other -> !other.getKey().equals(use) && other.getValue().equals(byUse.get(use)))
                 .map(Map.Entry::getKey)

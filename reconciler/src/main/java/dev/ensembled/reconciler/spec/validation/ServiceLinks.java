@@ -5,10 +5,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The effect of a Service's name on other pods of its namespace. Kubernetes gives each pod the variables
- * {@code NAME_PORT=tcp://ADDRESS:2181}, {@code NAME_SERVICE_HOST} and more, unless the pod sets
- * {@code enableServiceLinks: false}. An image that is configured by a variable of that name takes the address for its
- * own setting, and does not start.
+ * Detects Service names that break other pods in the namespace. Kubernetes injects {@code
+ * NAME_PORT=tcp://ADDRESS:2181}, {@code NAME_SERVICE_HOST} and other variables into each pod, unless the pod sets
+ * {@code enableServiceLinks: false}. An image that reads such a variable as its own setting fails to start.
  */
 final class ServiceLinks {
     /**

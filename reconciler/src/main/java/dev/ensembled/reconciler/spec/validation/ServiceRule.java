@@ -12,7 +12,10 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The Service keeps the labels and annotations that ensembled sets, and leads out of the cluster only if the policy allows that. */
+/**
+ * Checks that the spec does not override ensembled's labels and annotations on the Service, and exposes the Service
+ * outside the cluster only if the policy allows it.
+ */
 public record ServiceRule(Exposure allowed) implements SpecRule {
     private static final int MAX_ANNOTATION_LENGTH = 4096;
     private static final Set<String> EXTERNAL_TYPES = Set.of("NodePort", "LoadBalancer");
@@ -27,7 +30,7 @@ public record ServiceRule(Exposure allowed) implements SpecRule {
             "kustomize.toolkit.fluxcd.io/prune",
             "kustomize.toolkit.fluxcd.io/reconcile");
 
-    /** Prefixes of the keys by which well-known controllers publish a Service of any type outside its cluster. */
+    /** Prefixes of the labels and annotations that make well-known controllers expose a Service of any type. */
     private static final List<String> EXPOSING = List.of(
             "cloud.google.com/neg",
             "external-dns.alpha.kubernetes.io/",
@@ -53,26 +56,27 @@ public record ServiceRule(Exposure allowed) implements SpecRule {
     public void check(Mapping spec, Findings findings) {
         spec.string("service", "type")
                 .filter(type -> EXTERNAL_TYPES.contains(type.text()))
-                .ifPresent(type -> exposure(spec, type.location(), "spec.service.type", findings));
+                .ifPresent(type -> checkExposure(spec, type.location(), "spec.service.type", findings));
         for (String map : List.of("labels", "annotations")) {
             spec.mapping("service", map).ifPresent(entries -> entries.fields()
-                    .forEach((key, field) -> entry(spec, key, field, "spec.service." + map + "." + key, findings)));
+                    .forEach(
+                            (key, field) -> checkEntry(spec, key, field, "spec.service." + map + "." + key, findings)));
         }
-        sourceRanges(spec, findings);
+        checkSourceRanges(spec, findings);
     }
 
-    private void entry(Mapping spec, String key, Field field, String path, Findings findings) {
+    private void checkEntry(Mapping spec, String key, Field field, String path, Findings findings) {
         if (OWNED.contains(key) || MetadataRule.RESERVED.matcher(key).lookingAt()) {
             findings.violation(field.key(), path, "ensembled owns this key: remove it");
         } else if (isExposing(key)) {
-            exposure(spec, field.key(), path, findings);
+            checkExposure(spec, field.key(), path, findings);
         }
         if (field.value() instanceof Scalar value && value.text().length() > MAX_ANNOTATION_LENGTH) {
             findings.violation(value.location(), path, "must have at most " + MAX_ANNOTATION_LENGTH + " characters");
         }
     }
 
-    private void exposure(Mapping spec, Location location, String path, Findings findings) {
+    private void checkExposure(Mapping spec, Location location, String path, Findings findings) {
         if (allowed == Exposure.CLUSTER) {
             findings.violation(
                     location,
@@ -89,7 +93,7 @@ public record ServiceRule(Exposure allowed) implements SpecRule {
         }
     }
 
-    private static void sourceRanges(Mapping spec, Findings findings) {
+    private static void checkSourceRanges(Mapping spec, Findings findings) {
         String path = "spec.service.loadBalancerSourceRanges";
         List<YamlNode> ranges = spec.items("service", "loadBalancerSourceRanges");
         if (!ranges.isEmpty()

@@ -4,7 +4,7 @@ import dev.ensembled.reconciler.spec.model.Bytes;
 import dev.ensembled.reconciler.spec.yaml.YamlNode.Mapping;
 import java.math.BigDecimal;
 
-/** Volumes are large enough, and a note warns if they are going to be deleted with their servers. */
+/** Checks that volumes are large enough, and warns if they will be deleted with their servers. */
 public final class StorageRule implements SpecRule {
     /**
      * ZooKeeper preallocates 64 MiB for each file of its log, and opens the next file before it deletes the previous
@@ -14,8 +14,8 @@ public final class StorageRule implements SpecRule {
 
     @Override
     public void check(Mapping spec, Findings findings) {
-        size(spec, findings, "storage", "size");
-        size(spec, findings, "storage", "log", "size");
+        checkSize(spec, findings, "storage", "size");
+        checkSize(spec, findings, "storage", "log", "size");
         spec.string("storage", "deletionPolicy")
                 .filter(deletion -> deletion.text().equals("Delete"))
                 .ifPresent(deletion -> findings.note(
@@ -25,7 +25,7 @@ public final class StorageRule implements SpecRule {
                                 + " are deleted when the ensemble is removed"));
     }
 
-    private static void size(Mapping spec, Findings findings, String... path) {
+    private static void checkSize(Mapping spec, Findings findings, String... path) {
         spec.string(path)
                 .filter(size -> Bytes.of(size.text())
                         .filter(bytes -> bytes.compareTo(MIN_SIZE) < 0)

@@ -7,34 +7,34 @@ import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Guesses the name that was meant by an unknown one. */
+/** Suggests corrections for misspelled names. */
 public final class Suggestion {
-    /** Longer words are not typos of a name, and comparing them would take long. */
+    /** Longer words cannot be typos of a known name, and are slow to compare. */
     private static final int MAX_WORD_LENGTH = 80;
 
     private record Candidate(String name, int distance) {}
 
     private Suggestion() {}
 
-    /** The known name that differs by only a few keystrokes; upper and lower case count as the same keystroke. */
+    /** Returns the closest known name within a small edit distance, ignoring case. */
     public static Optional<String> closest(String word, Collection<String> known) {
         if (word.length() > MAX_WORD_LENGTH) {
             return Optional.empty();
         }
         return known.stream()
-                .filter(name -> Math.abs(name.length() - word.length()) <= allowed(word, name))
+                .filter(name -> Math.abs(name.length() - word.length()) <= maxDistance(word, name))
                 .map(name -> new Candidate(name, distance(word, name)))
-                .filter(candidate -> candidate.distance() <= allowed(word, candidate.name()))
+                .filter(candidate -> candidate.distance() <= maxDistance(word, candidate.name()))
                 .min(Comparator.comparingInt(Candidate::distance).thenComparing(Candidate::name))
                 .map(Candidate::name);
     }
 
-    /** A sentence to append, or nothing. */
+    /** Returns a "did you mean" suffix for a message, or an empty string. */
     public static String didYouMean(String word, Collection<String> known) {
         return closest(word, known).map(name -> ": did you mean " + name + "?").orElse("");
     }
 
-    /** The same for a key of a mapping, which cannot be one that the mapping has already. */
+    /** Returns a "did you mean" suffix for a key. Keys that the mapping already has are not suggested. */
     public static String didYouMean(String key, Collection<String> known, Mapping mapping) {
         return didYouMean(
                 key,
@@ -43,11 +43,11 @@ public final class Suggestion {
                         .toList());
     }
 
-    private static int allowed(String word, String name) {
+    private static int maxDistance(String word, String name) {
         return Math.min(2, Math.max(word.length(), name.length()) / 3);
     }
 
-    /** The number of insertions, deletions, replacements and swaps of neighbors (optimal string alignment). */
+    /** The number of insertions, deletions, substitutions and adjacent transpositions (optimal string alignment). */
     private static int distance(String from, String to) {
         String a = from.toLowerCase(Locale.ROOT);
         String b = to.toLowerCase(Locale.ROOT);

@@ -4,7 +4,7 @@ import dev.ensembled.reconciler.spec.model.TlsSpec;
 import dev.ensembled.reconciler.spec.yaml.YamlNode.Mapping;
 import dev.ensembled.reconciler.spec.yaml.YamlNode.Scalar;
 
-/** The port for clients with TLS is free in the server, and {@code config} fits the TLS of the spec. */
+/** Checks that the client TLS port is free, and that {@code config} is consistent with the TLS settings. */
 public final class TlsRule implements SpecRule {
     @Override
     public void check(Mapping spec, Findings findings) {

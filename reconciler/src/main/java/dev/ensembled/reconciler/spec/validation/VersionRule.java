@@ -8,12 +8,12 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The version of ZooKeeper is supported, and the tag of the image stays at it. */
+/** Checks that the ZooKeeper version is supported, and that the image tag is pinned to that version. */
 public final class VersionRule implements SpecRule {
     private static final String FIELD = "spec.version";
     private static final Pattern VERSION = Pattern.compile(EnsembleSpec.VERSION_PATTERN);
-    /** Tags that name another image after each release. */
-    private static final Pattern MOVING = Pattern.compile("[^0-9]*|v?3(\\.[0-9]+)?(-.*)?");
+    /** Floating tags, which point to a new image after each release. */
+    private static final Pattern FLOATING_TAG = Pattern.compile("[^0-9]*|v?3(\\.[0-9]+)?(-.*)?");
 
     private static final int[] OLDEST = {3, 8, 0};
     private static final int[] LOSES_DATA = {3, 9, 3};
@@ -24,19 +24,19 @@ public final class VersionRule implements SpecRule {
         Optional<Scalar> version = spec.scalar("version")
                 .filter(scalar -> VERSION.matcher(scalar.text()).matches());
         version.ifPresent(scalar -> {
-            supported(scalar, findings);
-            spec.scalar("image").ifPresent(image -> agree(scalar, image, findings));
+            checkSupported(scalar, findings);
+            spec.scalar("image").ifPresent(image -> checkTagMatchesVersion(scalar, image, findings));
         });
         spec.string("image").ifPresent(image -> checkTag(image, "spec.image", findings));
     }
 
-    /** Whether ensembled runs this version: three numbers, with or without a suffix. */
+    /** Whether ensembled supports a version, given as three numbers with an optional suffix. */
     public static boolean isSupported(String version) {
         int[] numbers = numbers(version);
         return Arrays.compare(numbers, OLDEST) >= 0 && !Arrays.equals(numbers, LOSES_DATA);
     }
 
-    private static void supported(Scalar version, Findings findings) {
+    private static void checkSupported(Scalar version, Findings findings) {
         int[] numbers = numbers(version.text());
         String plain = version.text().replaceFirst("^0*([0-9]+)\\.0*([0-9]+)\\.0*([0-9]+)", "$1.$2.$3");
         if (!plain.equals(version.text())) {
@@ -68,11 +68,11 @@ public final class VersionRule implements SpecRule {
                 .toArray();
     }
 
-    /** Notes a tag by which a restarted server may run another version, without any check of an upgrade. */
+    /** Warns about a floating tag, with which a restarted server may change its version without any upgrade check. */
     public static void checkTag(Scalar image, String path, Findings findings) {
         String name = image.text().substring(image.text().lastIndexOf('/') + 1);
         String tag = name.contains(":") ? name.substring(name.indexOf(':') + 1) : "latest";
-        if (!name.contains("@") && MOVING.matcher(tag).matches()) {
+        if (!name.contains("@") && FLOATING_TAG.matcher(tag).matches()) {
             findings.note(
                     image.location(),
                     path,
@@ -82,7 +82,7 @@ public final class VersionRule implements SpecRule {
         }
     }
 
-    private static void agree(Scalar version, Scalar image, Findings findings) {
+    private static void checkTagMatchesVersion(Scalar version, Scalar image, Findings findings) {
         ImageTag tag = ImageTag.of(image.text());
         if (tag.contradicts(version.text())) {
             findings.note(

@@ -3,12 +3,12 @@ package dev.ensembled.reconciler.spec.validation;
 import dev.ensembled.reconciler.spec.model.SafeText;
 
 /**
- * A part of a file that cannot be accepted; or one that is accepted with a note, where a list is called notes.
+ * A validation error in a file. Lists named {@code notes} use the same type for warnings.
  *
- * @param line the line, from 1; 1 if the file as a whole is meant
- * @param column the column, from 1
- * @param field the path of the field, such as {@code spec.config.tickTime}; empty if no field is meant
- * @param message what is wrong and what to do about it
+ * @param line the 1-based line; 1 for the file as a whole
+ * @param column the 1-based column
+ * @param field the field's path, such as {@code spec.config.tickTime}; empty if no field is concerned
+ * @param message what is wrong and how to fix it
  */
 public record Violation(String file, int line, int column, String field, String message)
         implements Comparable<Violation> {

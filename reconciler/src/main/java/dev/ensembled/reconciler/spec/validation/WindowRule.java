@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Each maintenance window opens, and closes again. */
+/** Validates the schedule and duration of each maintenance window. */
 public final class WindowRule implements SpecRule {
     static final Duration MAX_DURATION = Duration.ofDays(7);
 
@@ -21,12 +21,12 @@ public final class WindowRule implements SpecRule {
             if (windows.get(index) instanceof Mapping window) {
                 String path = "spec.rollout.windows[" + index + "].";
                 new ScheduleCheck("opens", findings).check(window, path);
-                window.string("duration").ifPresent(duration -> duration(duration, path + "duration", findings));
+                window.string("duration").ifPresent(duration -> checkDuration(duration, path + "duration", findings));
             }
         }
     }
 
-    private static void duration(Scalar written, String path, Findings findings) {
+    private static void checkDuration(Scalar written, String path, Findings findings) {
         Optional<Duration> duration = DurationText.parse(written.text());
         if (duration.isEmpty()) {
             return;

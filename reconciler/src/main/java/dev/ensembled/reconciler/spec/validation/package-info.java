@@ -1,5 +1,5 @@
 /**
- * The rules for a spec, and what they report. Imports {@code model} and {@code yaml}; its sub-packages have the rules for the
- * pod template and for the server, and import it.
+ * The validation rules for a spec, and the violations that they report. Imports {@code model} and {@code yaml}. The
+ * rules for the pod template and the server settings are in sub-packages, which import this package.
  */
 package dev.ensembled.reconciler.spec.validation;

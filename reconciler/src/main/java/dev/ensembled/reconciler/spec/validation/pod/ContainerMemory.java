@@ -31,17 +31,17 @@ public final class ContainerMemory {
         return mebibytes + mebibytes / 4 + OVERHEAD_MIB;
     }
 
-    /** The largest heap in MiB whose container fits into this much memory. */
+    /** The largest heap in MiB that fits into a container with this much memory. */
     static long largestHeapMiB(long memoryMiB) {
         return Math.min(MAX_HEAP_MIB, (memoryMiB - OVERHEAD_MIB) * 4 / 5);
     }
 
-    /** Whether the heap is at most a quarter of the memory, and at least 1 GiB of the memory has no use. */
+    /** Whether the heap is at most a quarter of the memory, and at least 1 GiB of the memory is unused. */
     static boolean isMostlyUnused(long memoryMiB, String heap) {
         return heapMiB(heap) <= memoryMiB / 4 && memoryMiB - containerMiB(heap) >= 1024 && heapMiB(heap) < MAX_HEAP_MIB;
     }
 
-    /** Whether a memory limit leaves the JVM what it needs beside its heap even under low load. */
+    /** Whether a memory limit leaves the minimum non-heap memory that the JVM needs even under low load. */
     public static boolean isEnough(String limit, String heap) {
         return Bytes.ofQuantity(limit)
                 .filter(bytes -> bytes.compareTo(Bytes.of(heap).orElseThrow().add(MIN_NON_HEAP)) < 0)

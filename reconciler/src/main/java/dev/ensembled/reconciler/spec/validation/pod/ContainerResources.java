@@ -15,9 +15,9 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Checks the resources of one container against the rules by which an API server accepts a pod.
+ * Checks one container's resources against the API server's validation rules for pods.
  *
- * @param heap the heap of the server, if this is the server's container
+ * @param heap the heap size, if this is the server's container
  * @param requests the default requests, which the file overrides
  * @param limits the default limits, which the file overrides
  */
@@ -34,7 +34,7 @@ record ContainerResources(
     /** The minimum memory with which a container can be started. */
     private static final BigDecimal MIN_MEMORY = BigDecimal.valueOf(6L << 20);
 
-    /** One amount: from the file, or else the default. */
+    /** A resource quantity. It has a location if it comes from the file, and none if it is a default. */
     private record Amount(String text, BigDecimal value, Optional<Location> written) {}
 
     void check() {
@@ -45,7 +45,7 @@ record ContainerResources(
                     .mapping("resources", kind)
                     .ifPresent(amounts -> names.addAll(amounts.fields().keySet()));
         }
-        if (!exceedsHeap()) {
+        if (!checkHeadroom()) {
             names.remove("memory");
         }
         names.forEach(this::check);
@@ -74,17 +74,17 @@ record ContainerResources(
     private void check(String name) {
         Optional<Amount> request = amount("requests", requests, name);
         Optional<Amount> limit = amount("limits", limits, name);
-        boolean validRequest = isValid("requests", name, request);
-        boolean validLimit = isValid("limits", name, limit);
+        boolean validRequest = checkAmount("requests", name, request);
+        boolean validLimit = checkAmount("limits", name, limit);
         if (!validRequest || !validLimit) {
             return;
         }
         if (!NATIVE.contains(name)) {
-            equal(name, request, limit);
+            checkRequestEqualsLimit(name, request, limit);
         } else if (request.isPresent()
                 && limit.isPresent()
                 && request.get().value().compareTo(limit.get().value()) > 0) {
-            exceeds(name, request.get(), limit.get());
+            rejectRequestAboveLimit(name, request.get(), limit.get());
         }
     }
 
@@ -97,18 +97,18 @@ record ContainerResources(
                         Bytes.ofQuantity(text).map(value -> new Amount(text, value, written.map(Scalar::location))));
     }
 
-    /** Whether an amount is valid by itself; reports it otherwise. */
-    private boolean isValid(String kind, String name, Optional<Amount> amount) {
+    /** Validates a quantity on its own. Reports a violation and returns false if it is invalid. */
+    private boolean checkAmount(String kind, String name, Optional<Amount> amount) {
         Optional<Location> location = amount.flatMap(Amount::written);
         if (location.isEmpty()) {
             return true;
         }
-        Optional<String> objection = objection(kind, name, amount.get());
-        objection.ifPresent(text -> findings.violation(location.get(), field(kind, name), text));
-        return objection.isEmpty();
+        Optional<String> error = findError(kind, name, amount.get());
+        error.ifPresent(text -> findings.violation(location.get(), field(kind, name), text));
+        return error.isEmpty();
     }
 
-    private static Optional<String> objection(String kind, String name, Amount amount) {
+    private static Optional<String> findError(String kind, String name, Amount amount) {
         boolean bytes = !name.equals("cpu");
         if (!NATIVE.contains(name)
                 && !HUGE_PAGES.matcher(name).matches()
@@ -129,7 +129,7 @@ record ContainerResources(
         return Optional.empty();
     }
 
-    private void exceeds(String name, Amount request, Amount limit) {
+    private void rejectRequestAboveLimit(String name, Amount request, Amount limit) {
         boolean requestWritten = request.written().isPresent();
         String fix = requestWritten && limit.written().isEmpty()
                 ? "also set limits." + name + ", to at least the same amount"
@@ -150,7 +150,7 @@ record ContainerResources(
     }
 
     /** Checks that request and limit are equal, for resources that cannot be overcommitted. */
-    private void equal(String name, Optional<Amount> request, Optional<Amount> limit) {
+    private void checkRequestEqualsLimit(String name, Optional<Amount> request, Optional<Amount> limit) {
         boolean same = limit.isPresent()
                 && (request.isEmpty()
                         || request.get().value().compareTo(limit.get().value()) == 0);
@@ -163,8 +163,8 @@ record ContainerResources(
         }
     }
 
-    /** Whether the memory limit exceeds the heap far enough; reports it otherwise. */
-    private boolean exceedsHeap() {
+    /** Reports a violation and returns false if the memory limit is too close to the heap size. */
+    private boolean checkHeadroom() {
         Optional<Location> tooSmall = amount("limits", limits, "memory")
                 .filter(limit -> limit.value().signum() > 0)
                 .filter(limit -> heap.isPresent() && !ContainerMemory.isEnough(limit.text(), heap.get()))

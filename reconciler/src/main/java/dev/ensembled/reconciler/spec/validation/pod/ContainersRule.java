@@ -14,12 +14,12 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Each container of a pod template has a unique name. The container named {@code zookeeper} is the server's
- * ({@link ServerContainerRule}); any other is a sidecar, which must not use the server's ports and may only read its
- * volumes. Under a policy that allows root, an init container may write to the data volumes, to change their owner.
+ * Validates the containers of a pod template, whose names must be unique. The container named {@code zookeeper} runs
+ * the server ({@link ServerContainerRule}). All others are sidecars, which must not use the server's ports and may only
+ * read its volumes. If the policy allows root, an init container may write to the data volumes, to change their owner.
  */
 public final class ContainersRule implements SpecRule {
-    /** With passwords or private keys; {@code start.sh} writes those of users to {@code conf}. */
+    /** The volumes that contain passwords or private keys. {@code start.sh} writes users' passwords to {@code conf}. */
     private static final Pattern CREDENTIALS = Pattern.compile("conf|ensembled-(super|users|stores|.*-tls)");
 
     private static final Set<String> PORT_NAMES = Set.of("client", "secure-client", "quorum", "election");
@@ -57,12 +57,12 @@ public final class ContainersRule implements SpecRule {
             } else if (container.server()) {
                 new ServerContainerRule(container, findings).check();
             } else {
-                sidecar(container, name.text(), ports, findings);
+                checkSidecar(container, name.text(), ports, findings);
             }
         }
     }
 
-    private void sidecar(PodContainer container, String name, Set<String> ports, Findings findings) {
+    private void checkSidecar(PodContainer container, String name, Set<String> ports, Findings findings) {
         if (container.fields().scalar("image").isEmpty()) {
             findings.violation(
                     container.fields().location(), container.path() + ".image", "must be set for the sidecar " + name);
@@ -77,28 +77,28 @@ public final class ContainersRule implements SpecRule {
                     .ifPresent(number -> findings.violation(
                             number.location(), path + ".containerPort", "is a port of the server: use another port"));
             port.scalar("name")
-                    .filter(known -> PORT_NAMES.contains(known.text()))
-                    .ifPresent(known -> findings.violation(
-                            known.location(),
+                    .filter(portName -> PORT_NAMES.contains(portName.text()))
+                    .ifPresent(portName -> findings.violation(
+                            portName.location(),
                             path + ".name",
                             "is the name of a port of the server, to which Services refer: use another name"));
         });
         for (String list : Set.of("volumeMounts", "volumeDevices")) {
-            container.each(list, (mount, path) -> mount(container, mount, path, findings));
+            container.each(list, (mount, path) -> checkMount(container, mount, path, findings));
         }
     }
 
     /** Permits read-only mounts of the server's volumes, for example for a backup. */
-    private void mount(PodContainer container, Mapping mount, String path, Findings findings) {
+    private void checkMount(PodContainer container, Mapping mount, String path, Findings findings) {
         boolean readOnly = mount.scalar("readOnly").filter(Scalars::isTrue).isPresent();
         mount.scalar("name")
                 .filter(volume -> PodTemplateRule.ownsVolume(volume.text()))
                 .filter(volume -> isSecret(volume) || !readOnly)
-                .ifPresent(volume -> objection(container, volume)
+                .ifPresent(volume -> findError(container, volume)
                         .ifPresent(why -> findings.violation(volume.location(), path + ".name", why)));
     }
 
-    private Optional<String> objection(PodContainer container, Scalar volume) {
+    private Optional<String> findError(PodContainer container, Scalar volume) {
         if (isSecret(volume)) {
             return Optional.of("only the server may mount its credentials: remove it");
         }

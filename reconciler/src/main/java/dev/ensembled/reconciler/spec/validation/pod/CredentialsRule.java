@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A person who may push a container can read everything that its pod can read. Therefore Secrets, and the tokens of
- * service accounts, which grant rights in the cluster, are available only as the installation lists them.
+ * Restricts pods to the Secrets and service account tokens that the policy lists. Anyone who can push a container can
+ * read everything that its pod can read, and a token grants permissions in the cluster.
  */
 public final class CredentialsRule implements SpecRule {
     private static final String PATH = "spec.podTemplate.spec";
@@ -48,7 +48,7 @@ public final class CredentialsRule implements SpecRule {
                 pod.scalar("automountServiceAccountToken")
                         .filter(Scalars::isTrue)
                         .ifPresent(mount -> findings.violation(
-                                mount.location(), PATH + ".automountServiceAccountToken", token(name)));
+                                mount.location(), PATH + ".automountServiceAccountToken", tokenMessage(name)));
             }
             pod.fields().forEach((key, field) -> {
                 if (!key.equals(PULL_SECRETS)) {
@@ -60,9 +60,9 @@ public final class CredentialsRule implements SpecRule {
 
     private void visit(String key, Location location, YamlNode node, String path, String account, Findings findings) {
         if (TOKENS.contains(key) && !policy.allowsServiceAccount(account) && node instanceof Mapping) {
-            findings.violation(location, path, token(account));
+            findings.violation(location, path, tokenMessage(account));
         }
-        secret(key, node)
+        referencedSecret(key, node)
                 .filter(secret -> !policy.allowsSecret(secret.text()))
                 .ifPresent(secret -> findings.violation(
                         secret.location(),
@@ -81,8 +81,10 @@ public final class CredentialsRule implements SpecRule {
         }
     }
 
-    /** The Secret that a field names: secretName, secret.name, secretRef.name, secretKeyRef.name and the like. */
-    private static Optional<Scalar> secret(String key, YamlNode node) {
+    /**
+     * Returns the Secret that a field references: secretName, secret.name, secretRef.name, secretKeyRef.name and so on.
+     */
+    private static Optional<Scalar> referencedSecret(String key, YamlNode node) {
         if (node instanceof Scalar name && key.equals("secretName") && !Scalars.isNull(name)) {
             return Optional.of(name);
         }
@@ -90,7 +92,7 @@ public final class CredentialsRule implements SpecRule {
         return reference ? ((Mapping) node).scalar("name") : Optional.empty();
     }
 
-    private static String token(String account) {
+    private static String tokenMessage(String account) {
         return "a token of the service account " + account + " is not allowed in pods: remove it. " + ALLOW_ACCOUNT;
     }
 }

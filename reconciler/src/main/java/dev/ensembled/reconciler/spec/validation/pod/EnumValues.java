@@ -5,14 +5,12 @@ import static java.util.Map.entry;
 import java.util.List;
 import java.util.Map;
 
-/**
- * The values of those fields of a pod that the API server checks against a list, which the Java model of Kubernetes does not have.
- */
+/** The valid values of a pod's enum fields. The API server enforces them, but the Java model types them as strings. */
 final class EnumValues {
     private static final String PROFILES = "Localhost RuntimeDefault Unconfined";
     private static final String POLICIES = "Honor Ignore";
 
-    /** By the class and the name of the field. */
+    /** Keyed by class and field name. */
     private static final Map<String, String> VALUES = Map.ofEntries(
             entry("AppArmorProfile.type", PROFILES),
             entry("Container.imagePullPolicy", "Always IfNotPresent Never"),
@@ -40,7 +38,7 @@ final class EnumValues {
 
     private EnumValues() {}
 
-    /** The values that a field may have; empty if any is possible. */
+    /** The valid values of a field; empty if the field is not an enum. */
     static List<String> of(Class<?> type, String field) {
         String values = VALUES.get(type.getSimpleName() + "." + field);
         return values == null ? List.of() : List.of(values.split(" ", -1));

@@ -7,11 +7,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Where a volume may be mounted in the server's container: neither at, below nor above the paths that the server reads
- * and writes.
+ * Validates mount paths in the server's container. A volume must not be mounted at, above or below a path that the
+ * server uses.
  */
 final class MountPaths {
-    private static final List<String> OURS = List.of(
+    private static final List<String> MANAGED_MOUNTS = List.of(
             "/data",
             "/datalog",
             "/conf",
@@ -24,7 +24,7 @@ final class MountPaths {
             "/ensembled-tls",
             "/ensembled-stores");
 
-    private static final List<String> OF_THE_IMAGE = List.of(
+    private static final List<String> IMAGE_PATHS = List.of(
             "/bin",
             "/sbin",
             "/lib",
@@ -53,32 +53,32 @@ final class MountPaths {
 
     private MountPaths() {}
 
-    /** Why no volume may be mounted at a path; empty if one may. */
-    static Optional<String> objection(String path) {
-        String mount = normal(path);
+    /** Returns why a volume cannot be mounted at a path; empty if it can. */
+    static Optional<String> findError(String path) {
+        String mount = normalize(path);
         Optional<String> own =
-                OURS.stream().filter(other -> overlap(mount, other)).findFirst();
+                MANAGED_MOUNTS.stream().filter(other -> overlap(mount, other)).findFirst();
         if (own.isPresent()) {
             return Optional.of("overlaps with " + own.get() + ", where ensembled mounts a volume: use another path");
         }
         Stream<String> image = Stream.concat(
-                OF_THE_IMAGE.stream().filter(other -> overlap(mount, other)),
+                IMAGE_PATHS.stream().filter(other -> overlap(mount, other)),
                 Stream.of(ZOOKEEPER).filter(mount::startsWith));
         return image.findFirst()
                 .map(other -> "would hide " + other
                         + " of the image, which the server needs: use another path, such as one below /mnt");
     }
 
-    private static boolean overlap(String one, String other) {
-        return one.equals(other) || isAbove(one, other) || isAbove(other, one);
+    private static boolean overlap(String path, String other) {
+        return path.equals(other) || isAbove(path, other) || isAbove(other, path);
     }
 
     private static boolean isAbove(String upper, String lower) {
         return lower.startsWith(upper.equals("/") ? "/" : upper + "/");
     }
 
-    /** The path as a kernel resolves it: absolute, without empty parts and dots. */
-    private static String normal(String path) {
+    /** Normalizes a path as the kernel would: absolute, without empty segments or dots. */
+    private static String normalize(String path) {
         Deque<String> parts = new ArrayDeque<>();
         for (String part : path.split("/", -1)) {
             if (part.equals("..")) {

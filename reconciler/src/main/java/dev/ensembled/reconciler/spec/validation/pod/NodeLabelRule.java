@@ -14,14 +14,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Labels of nodes are those that Kubernetes sets, or have a name of their own. By a label that no node has, servers are not spread,
- * which is noted, or stay pending where that is required, which is refused.
+ * Detects misspellings of the well-known node labels. With a label that no node has, servers are not spread, which is a
+ * warning. If spreading is required, they stay pending, which is an error.
  */
 public final class NodeLabelRule implements SpecRule {
     private static final List<String> KNOWN =
             List.of("kubernetes.io/hostname", "topology.kubernetes.io/zone", "topology.kubernetes.io/region");
 
-    /** Without the older failure-domain.beta.kubernetes.io, which nodes of cloud providers still have. */
+    /** Excludes the older failure-domain.beta.kubernetes.io, which the nodes of cloud providers still have. */
     private static final Set<String> DOMAINS =
             Set.of("", "kubernetes.io", "node.kubernetes.io", "topology.kubernetes.io");
 
@@ -34,7 +34,7 @@ public final class NodeLabelRule implements SpecRule {
         for (int index = 0; index < keys.size(); index++) {
             if (keys.get(index) instanceof Scalar key) {
                 String path = "spec.placement.spreadBy[" + index + "]";
-                meant(key.text()).ifPresent(known -> {
+                intendedLabel(key.text()).ifPresent(known -> {
                     String text = "no node has the label " + key.text() + ": did you mean " + known
                             + "? (For a label that you gave to your nodes, use"
                             + " podTemplate.spec.topologySpreadConstraints)";
@@ -48,34 +48,36 @@ public final class NodeLabelRule implements SpecRule {
         }
         spec.mapping("podTemplate", "spec").ifPresent(pod -> {
             String path = "spec.podTemplate.spec";
-            keys(pod, "topologyKey", path, findings);
+            checkKeys(pod, "topologyKey", path, findings);
             pod.mapping("affinity", "nodeAffinity")
-                    .ifPresent(affinity -> keys(affinity, "key", path + ".affinity.nodeAffinity", findings));
+                    .ifPresent(affinity -> checkKeys(affinity, "key", path + ".affinity.nodeAffinity", findings));
             pod.mapping("nodeSelector").ifPresent(labels -> labels.fields()
-                    .forEach((key, field) -> note(key, field.key(), path + ".nodeSelector." + key, findings)));
+                    .forEach((key, field) ->
+                            warnIfMisspelled(key, field.key(), path + ".nodeSelector." + key, findings)));
         });
     }
 
-    /** Notes the keys of labels of nodes in the fields of one name, at any depth. */
-    private static void keys(YamlNode node, String name, String path, Findings findings) {
+    /** Checks the node label in every field with the given name, at any depth. */
+    private static void checkKeys(YamlNode node, String name, String path, Findings findings) {
         if (node instanceof Mapping mapping) {
-            mapping.scalar(name).ifPresent(key -> note(key.text(), key.location(), path + "." + name, findings));
-            mapping.fields().forEach((key, field) -> keys(field.value(), name, path + "." + key, findings));
+            mapping.scalar(name)
+                    .ifPresent(key -> warnIfMisspelled(key.text(), key.location(), path + "." + name, findings));
+            mapping.fields().forEach((key, field) -> checkKeys(field.value(), name, path + "." + key, findings));
         } else if (node instanceof Sequence sequence) {
             for (int index = 0; index < sequence.items().size(); index++) {
-                keys(sequence.items().get(index), name, path + "[" + index + "]", findings);
+                checkKeys(sequence.items().get(index), name, path + "[" + index + "]", findings);
             }
         }
     }
 
-    private static void note(String key, Location location, String path, Findings findings) {
-        meant(key)
+    private static void warnIfMisspelled(String key, Location location, String path, Findings findings) {
+        intendedLabel(key)
                 .ifPresent(known -> findings.note(
                         location, path, "Kubernetes gives nodes no label " + key + ": did you mean " + known + "?"));
     }
 
-    /** The label that was probably meant by one that Kubernetes does not set; empty for the labels of others. */
-    private static Optional<String> meant(String key) {
+    /** Returns the well-known label that was probably intended; empty for correct and custom labels. */
+    private static Optional<String> intendedLabel(String key) {
         String domain = key.contains("/") ? key.substring(0, key.indexOf('/')) : "";
         String name = key.substring(key.indexOf('/') + 1).toLowerCase(Locale.ROOT);
         return KNOWN.contains(key)

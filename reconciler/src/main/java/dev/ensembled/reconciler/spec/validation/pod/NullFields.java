@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The nulls of a pod template. The Java model and the clients of the API server lose them, so the defaults that they
- * remove are listed in {@code spec.podTemplateUnset}: each by its path in the pod template, with elements of lists by
- * their name.
+ * Finds the nulls in a pod template. The Java model and Kubernetes clients drop nulls, so the defaults that they remove
+ * are listed in {@code spec.podTemplateUnset}. Each entry is a path in the pod template, with list elements identified
+ * by name.
  */
 public final class NullFields {
     /** The field that lists the defaults that nulls remove. */
@@ -26,7 +26,7 @@ public final class NullFields {
      * A null value.
      *
      * @param path the path in the pod template, such as {@code spec.containers[zookeeper].resources}
-     * @param field the same path from the root of the document, with elements by their index
+     * @param field the same path from the document's root, with list elements identified by index
      */
     record Null(String path, String field, Location location) {}
 
@@ -35,14 +35,14 @@ public final class NullFields {
     /** All nulls below the pod template; the template itself may be null. */
     static List<Null> in(Mapping spec) {
         NullFields nulls = new NullFields();
-        spec.mapping("podTemplate").ifPresent(template -> nulls.below(template, "", "spec.podTemplate."));
+        spec.mapping("podTemplate").ifPresent(template -> nulls.visitFields(template, "", "spec.podTemplate."));
         return List.copyOf(nulls.found);
     }
 
-    /** The defaults of the pod template that a spec removes, by nulls or by the field that lists them. */
+    /** The pod template defaults that a spec removes, with nulls or with {@value #FIELD}. */
     public static Set<String> unset(Mapping spec) {
         Set<String> unset = new TreeSet<>();
-        in(spec).forEach(each -> unset.add(each.path()));
+        in(spec).forEach(nullField -> unset.add(nullField.path()));
         for (YamlNode item : spec.items(FIELD)) {
             if (item instanceof Scalar path) {
                 unset.add(path.text());
@@ -51,19 +51,19 @@ public final class NullFields {
         return unset;
     }
 
-    private void below(Mapping mapping, String path, String field) {
-        mapping.fields().forEach((key, entry) -> node(entry.value(), path + key, field + key));
+    private void visitFields(Mapping mapping, String path, String field) {
+        mapping.fields().forEach((key, entry) -> visit(entry.value(), path + key, field + key));
     }
 
-    private void node(YamlNode node, String path, String field) {
+    private void visit(YamlNode node, String path, String field) {
         if (Scalars.isNull(node)) {
             found.add(new Null(path, field, node.location()));
         } else if (node instanceof Mapping mapping) {
-            below(mapping, path + ".", field + ".");
+            visitFields(mapping, path + ".", field + ".");
         } else if (node instanceof Sequence sequence) {
             for (int index = 0; index < sequence.items().size(); index++) {
                 YamlNode item = sequence.items().get(index);
-                node(item, path + "[" + name(item, index) + "]", field + "[" + index + "]");
+                visit(item, path + "[" + name(item, index) + "]", field + "[" + index + "]");
             }
         }
     }

@@ -12,20 +12,20 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * What spreads the servers selects their pods. A selector from a former chart has the labels of that chart, and has no effect here
- * without a word from Kubernetes.
+ * Warns if a spread constraint or anti-affinity does not select the ensemble's own pods. A selector copied from a Helm
+ * chart has that chart's labels, and Kubernetes gives no sign that it matches nothing.
  *
- * @param ensemble the name, which the pods have as a label
+ * @param ensemble the ensemble's name, which the pods have as a label
  */
 public record OwnPodsRule(String ensemble) implements SpecRule {
     private static final String POD = "spec.podTemplate.spec.";
-    /** Other terms may keep the servers away from the pods of others. */
-    private static final Pattern OF_ZOOKEEPER = Pattern.compile("(?i).*(zookeeper|\\bzk\\b).*");
+    /** Only terms that mention ZooKeeper are checked. Other terms may keep the servers away from other workloads. */
+    private static final Pattern MENTIONS_ZOOKEEPER = Pattern.compile("(?i).*(zookeeper|\\bzk\\b).*");
 
     @Override
     public void check(Mapping spec, Findings findings) {
         Map<String, String> labels = labels(spec);
-        each(
+        forEachItem(
                 spec.items("podTemplate", "spec", "topologySpreadConstraints"),
                 POD + "topologySpreadConstraints",
                 (constraint, path) -> {
@@ -33,7 +33,7 @@ public record OwnPodsRule(String ensemble) implements SpecRule {
                 });
         for (String list : List.of(
                 "requiredDuringSchedulingIgnoredDuringExecution", "preferredDuringSchedulingIgnoredDuringExecution")) {
-            each(
+            forEachItem(
                     spec.items("podTemplate", "spec", "affinity", "podAntiAffinity", list),
                     POD + "affinity.podAntiAffinity." + list,
                     (term, path) -> term.mapping("podAffinityTerm", "labelSelector")
@@ -41,18 +41,18 @@ public record OwnPodsRule(String ensemble) implements SpecRule {
                             .filter(selector -> selector.mapping("matchLabels").stream()
                                     .flatMap(entries -> entries.fields().values().stream())
                                     .anyMatch(entry -> entry.value() instanceof Scalar value
-                                            && OF_ZOOKEEPER
+                                            && MENTIONS_ZOOKEEPER
                                                     .matcher(value.text())
                                                     .matches()))
                             .ifPresent(selector -> check(selector, labels, path, findings)));
         }
     }
 
-    private interface Visit {
+    private interface ItemVisitor {
         void item(Mapping item, String path);
     }
 
-    private static void each(List<YamlNode> items, String path, Visit visit) {
+    private static void forEachItem(List<YamlNode> items, String path, ItemVisitor visit) {
         for (int index = 0; index < items.size(); index++) {
             if (items.get(index) instanceof Mapping item) {
                 visit.item(item, path + "[" + index + "]");
@@ -82,7 +82,7 @@ public record OwnPodsRule(String ensemble) implements SpecRule {
     }
 
     private static void check(Mapping selector, Map<String, String> labels, String path, Findings findings) {
-        selector.mapping("matchLabels").ifPresent(wanted -> wanted.fields().entrySet().stream()
+        selector.mapping("matchLabels").ifPresent(matchLabels -> matchLabels.fields().entrySet().stream()
                 .filter(entry -> entry.getValue().value() instanceof Scalar value
                         && !value.text().equals(labels.get(entry.getKey())))
                 .findFirst()

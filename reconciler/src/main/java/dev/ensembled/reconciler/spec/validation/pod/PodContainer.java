@@ -10,8 +10,8 @@ import java.util.Optional;
 /**
  * One container of a pod template.
  *
- * @param path the path of the container, for people
- * @param init whether it is an init container
+ * @param path the container's path, for messages
+ * @param init whether this is an init container
  */
 record PodContainer(Mapping fields, String path, boolean init) {
     /** The name of the server's own container. */
@@ -45,13 +45,13 @@ record PodContainer(Mapping fields, String path, boolean init) {
         return init && fields.scalar("restartPolicy").isEmpty();
     }
 
-    /** The action for each item of a list. */
-    interface Visit {
+    /** A callback for each item of a list. */
+    interface ItemVisitor {
         void item(Mapping item, String path);
     }
 
     /** Visits the mappings in a list of this container, with their paths. */
-    void each(String list, Visit visit) {
+    void each(String list, ItemVisitor visit) {
         List<YamlNode> items = fields.items(list);
         for (int index = 0; index < items.size(); index++) {
             if (items.get(index) instanceof Mapping item) {

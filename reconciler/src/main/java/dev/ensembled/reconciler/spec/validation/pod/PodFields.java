@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The fields of a pod's spec that the user may set. A closed list: a field that a later Kubernetes version adds is
- * refused until it has been reviewed whether it changes the identity of a server, the location of its data, how it
- * finds its peers, or when its pod has really ended.
+ * The allowlist of pod spec fields that the user may set. A field that a later Kubernetes version adds is rejected
+ * until it has been reviewed. It must not affect a server's identity, data location or peer discovery, or when its pod
+ * counts as terminated.
  */
 final class PodFields {
     private static final String PATH = "spec.podTemplate.spec.";
@@ -73,15 +73,15 @@ final class PodFields {
 
     static void check(Mapping pod, Findings findings) {
         pod.fields().forEach((key, field) -> {
-            if (!ALLOWED.contains(key) && PodTemplateFields.ofPod(key) && !Scalars.isNull(field.value())) {
+            if (!ALLOWED.contains(key) && PodTemplateFields.isPodField(key) && !Scalars.isNull(field.value())) {
                 String reason = REASONS.getOrDefault(key, "it is not in the list of allowed fields");
                 findings.violation(field.key(), PATH + key, "ensembled owns this field: " + reason + ". Remove it");
             }
         });
-        pod.scalar("terminationGracePeriodSeconds").ifPresent(seconds -> grace(seconds, findings));
+        pod.scalar("terminationGracePeriodSeconds").ifPresent(seconds -> checkGracePeriod(seconds, findings));
     }
 
-    private static void grace(Scalar seconds, Findings findings) {
+    private static void checkGracePeriod(Scalar seconds, Findings findings) {
         Scalars.integer(seconds)
                 .filter(number -> number.compareTo(BigInteger.valueOf(MIN_GRACE)) < 0
                         || number.compareTo(BigInteger.valueOf(MAX_GRACE)) > 0)

@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * The Pod Security Standards, as far as a pod template can override the defaults of ensembled, which meet the level
- * {@code restricted}. Checks only what the file contains; for defaults that it removes see {@link UnsetRule}. Settings
- * that no level allows in a server's pod, such as the host's network, are refused by {@link PodFields}.
+ * Checks a pod template's overrides against the Pod Security Standards. ensembled's defaults meet the {@code
+ * restricted} level. {@link UnsetRule} checks the removal of defaults, and {@link PodFields} rejects settings that are
+ * never allowed in a server's pod, such as host networking.
  */
 public final class PodSecurityRule implements SpecRule {
     private static final String PATH = "spec.podTemplate.spec";
@@ -42,7 +42,7 @@ public final class PodSecurityRule implements SpecRule {
         this.level = level;
     }
 
-    /** Why a setting is refused at a level, and who can allow it. */
+    /** The error message for a setting that a level forbids. */
     static String forbidden(PodSecurity level) {
         return "the Pod Security Standard \"" + level.name().toLowerCase(Locale.ROOT)
                 + "\" forbids it: remove it. The daemon's policy can allow it (ENSEMBLED_POD_SECURITY)";
@@ -59,21 +59,21 @@ public final class PodSecurityRule implements SpecRule {
                     .ifPresent(host -> findings.violation(host.location(), PATH + ".hostIPC", forbidden(level)));
             pod.mapping("securityContext").ifPresent(context -> {
                 new SecurityContextCheck(level, PATH + ".securityContext", findings).check(context);
-                sysctls(context.items("sysctls"), findings);
+                checkSysctls(context.items("sysctls"), findings);
             });
-            volumes(pod.items("volumes"), findings);
+            checkVolumes(pod.items("volumes"), findings);
         });
         spec.mapping("podTemplate", "metadata", "annotations")
-                .ifPresent(annotations -> appArmor(annotations, findings));
+                .ifPresent(annotations -> checkAppArmor(annotations, findings));
         for (PodContainer container : PodContainer.of(spec)) {
             container.fields().mapping("securityContext").ifPresent(context -> new SecurityContextCheck(
                             level, container.path() + ".securityContext", findings)
                     .check(context));
-            hosts(container, findings);
+            checkHostAccess(container, findings);
         }
     }
 
-    private void sysctls(List<YamlNode> sysctls, Findings findings) {
+    private void checkSysctls(List<YamlNode> sysctls, Findings findings) {
         for (YamlNode item : sysctls) {
             if (item instanceof Mapping sysctl) {
                 sysctl.scalar("name")
@@ -84,14 +84,15 @@ public final class PodSecurityRule implements SpecRule {
         }
     }
 
-    private void volumes(List<YamlNode> volumes, Findings findings) {
+    private void checkVolumes(List<YamlNode> volumes, Findings findings) {
         for (int index = 0; index < volumes.size(); index++) {
             if (volumes.get(index) instanceof Mapping volume) {
                 String path = PATH + ".volumes[" + index + "].";
                 volume.fields().forEach((key, field) -> {
-                    boolean other = !key.equals("name") && !VOLUMES.contains(key) && PodTemplateFields.ofVolume(key);
-                    boolean refused = key.equals("hostPath") || (other && level == PodSecurity.RESTRICTED);
-                    if (refused && !Scalars.isNull(field.value())) {
+                    boolean other =
+                            !key.equals("name") && !VOLUMES.contains(key) && PodTemplateFields.isVolumeField(key);
+                    boolean rejected = key.equals("hostPath") || (other && level == PodSecurity.RESTRICTED);
+                    if (rejected && !Scalars.isNull(field.value())) {
                         findings.violation(field.key(), path + key, forbidden(level));
                     }
                 });
@@ -99,7 +100,7 @@ public final class PodSecurityRule implements SpecRule {
         }
     }
 
-    private void appArmor(Mapping annotations, Findings findings) {
+    private void checkAppArmor(Mapping annotations, Findings findings) {
         annotations.fields().forEach((key, field) -> {
             boolean allowed = field.value() instanceof YamlNode.Scalar profile
                     && PROFILE.matcher(profile.text()).matches();
@@ -109,8 +110,8 @@ public final class PodSecurityRule implements SpecRule {
         });
     }
 
-    /** Checks ports of the node, and other hosts that the kubelet would call for a probe or a hook. */
-    private void hosts(PodContainer container, Findings findings) {
+    /** Checks host ports, and probes or hooks that would make the kubelet call a different host. */
+    private void checkHostAccess(PodContainer container, Findings findings) {
         container.each("ports", (port, path) -> port.scalar("hostPort")
                 .filter(number -> !number.text().equals("0"))
                 .ifPresent(number -> findings.violation(number.location(), path + ".hostPort", forbidden(level))));
@@ -121,12 +122,12 @@ public final class PodSecurityRule implements SpecRule {
                 new String[] {"lifecycle", "postStart"},
                 new String[] {"lifecycle", "preStop"})) {
             String path = container.path() + "." + String.join(".", action);
-            container.fields().mapping(action).ifPresent(called -> {
-                for (String how : List.of("httpGet", "tcpSocket")) {
-                    called.scalar(how, "host")
+            container.fields().mapping(action).ifPresent(handler -> {
+                for (String handlerType : List.of("httpGet", "tcpSocket")) {
+                    handler.scalar(handlerType, "host")
                             .filter(host -> !host.text().isEmpty())
-                            .ifPresent(host ->
-                                    findings.violation(host.location(), path + "." + how + ".host", forbidden(level)));
+                            .ifPresent(host -> findings.violation(
+                                    host.location(), path + "." + handlerType + ".host", forbidden(level)));
                 }
             });
         }

@@ -27,9 +27,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Compares a pod template with the Kubernetes model, because the custom resource definition accepts any field there,
- * and the API server would drop an unknown field silently. The classes of the model are the source of the fields that
- * exist.
+ * Validates a pod template against the Java model of Kubernetes, whose classes define the valid fields. The CRD accepts
+ * any field in the template, and the API server would silently drop an unknown field.
  */
 final class PodTemplateFields {
     private static final String OWNED = ": remove it, since ensembled owns the field of that name";
@@ -43,18 +42,15 @@ final class PodTemplateFields {
         this.findings = findings;
     }
 
-    /** Whether a pod's spec has a field of this name. */
-    static boolean ofPod(String field) {
+    static boolean isPodField(String field) {
         return fields(MAPPER.constructType(PodSpec.class)).containsKey(field);
     }
 
-    /** Whether a container has a field of this name. */
-    static boolean ofContainer(String field) {
+    static boolean isContainerField(String field) {
         return fields(MAPPER.constructType(Container.class)).containsKey(field);
     }
 
-    /** Whether a volume has a field of this name. */
-    static boolean ofVolume(String field) {
+    static boolean isVolumeField(String field) {
         return fields(MAPPER.constructType(Volume.class)).containsKey(field);
     }
 
@@ -67,14 +63,14 @@ final class PodTemplateFields {
             return;
         }
         if (type.isMapLikeType()) {
-            mapping(node, path).ifPresent(mapping -> mapping.fields()
+            requireMapping(node, path).ifPresent(mapping -> mapping.fields()
                     .forEach((key, field) -> check(field.value(), type.getContentType(), path + "." + key)));
         } else if (type.isCollectionLikeType()) {
-            list(node, type, path);
+            checkList(node, type, path);
         } else if (isScalar(type)) {
-            scalar(node, type, path);
+            checkScalar(node, type, path);
         } else if (!fields(type).isEmpty()) {
-            mapping(node, path).ifPresent(mapping -> object(mapping, type, path));
+            requireMapping(node, path).ifPresent(mapping -> checkObject(mapping, type, path));
         }
     }
 
@@ -95,14 +91,14 @@ final class PodTemplateFields {
                                 BeanPropertyDefinition::getName, BeanPropertyDefinition::getPrimaryType)));
     }
 
-    private void object(Mapping mapping, JavaType object, String path) {
+    private void checkObject(Mapping mapping, JavaType object, String path) {
         Map<String, JavaType> known = fields(object);
         mapping.fields().forEach((key, field) -> {
             JavaType type = known.get(key);
             String fieldPath = path + "." + key;
             if (type != null) {
                 check(field.value(), type, fieldPath);
-                listed(field.value(), EnumValues.of(object.getRawClass(), key), fieldPath);
+                checkEnum(field.value(), EnumValues.of(object.getRawClass(), key), fieldPath);
             } else {
                 findings.violation(field.key(), fieldPath, "unknown field" + hint(key, object, mapping));
             }
@@ -113,14 +109,14 @@ final class PodTemplateFields {
         if (key.equals("replicas")) {
             return ": set spec.voters and spec.observers";
         }
-        if (object.hasRawClass(PodTemplateSpec.class) && ofPod(key)) {
+        if (object.hasRawClass(PodTemplateSpec.class) && isPodField(key)) {
             return PodFields.ALLOWED.contains(key) ? ": move it into podTemplate.spec" : OWNED;
         }
         if (object.hasRawClass(PodTemplateSpec.class)
                 && fields(MAPPER.constructType(ObjectMeta.class)).containsKey(key)) {
             return METADATA.contains(key) ? ": move it into podTemplate.metadata" : OWNED;
         }
-        if ((object.hasRawClass(PodTemplateSpec.class) || object.hasRawClass(PodSpec.class)) && ofContainer(key)) {
+        if ((object.hasRawClass(PodTemplateSpec.class) || object.hasRawClass(PodSpec.class)) && isContainerField(key)) {
             if (key.equals("image")) {
                 return ": use spec.image";
             }
@@ -128,11 +124,11 @@ final class PodTemplateFields {
                     ? ": move it into the container zookeeper of podTemplate.spec.containers"
                     : OWNED;
         }
-        return Suggestion.didYouMean(key, accepted(object, mapping), mapping);
+        return Suggestion.didYouMean(key, allowedFields(object, mapping), mapping);
     }
 
-    /** The fields that a spec may set in an object, which are the only ones to suggest. */
-    private static Set<String> accepted(JavaType object, Mapping mapping) {
+    /** The fields that a spec may set in an object. Only these are suggested. */
+    private static Set<String> allowedFields(JavaType object, Mapping mapping) {
         if (object.hasRawClass(PodSpec.class)) {
             return PodFields.ALLOWED;
         }
@@ -146,8 +142,8 @@ final class PodTemplateFields {
         return server ? ServerContainerRule.ALLOWED : fields(object).keySet();
     }
 
-    /** Refuses a value that the list does not have; an empty text is an unset field to the API server. */
-    private void listed(YamlNode node, List<String> values, String path) {
+    /** Rejects a value that is not in the enum. The API server treats an empty string as unset. */
+    private void checkEnum(YamlNode node, List<String> values, String path) {
         if (node instanceof Scalar scalar
                 && scalar.kind() == ScalarKind.STRING
                 && !scalar.text().isEmpty()
@@ -161,17 +157,17 @@ final class PodTemplateFields {
         }
     }
 
-    private Optional<Mapping> mapping(YamlNode node, String path) {
+    private Optional<Mapping> requireMapping(YamlNode node, String path) {
         if (node instanceof Mapping mapping) {
             return Optional.of(mapping);
         }
-        expected("a mapping of fields to values", node, path);
+        rejectType("a mapping of fields to values", node, path);
         return Optional.empty();
     }
 
-    private void list(YamlNode node, JavaType type, String path) {
+    private void checkList(YamlNode node, JavaType type, String path) {
         if (!(node instanceof Sequence sequence)) {
-            expected("a list", node, path);
+            rejectType("a list", node, path);
             return;
         }
         for (int index = 0; index < sequence.items().size(); index++) {
@@ -179,9 +175,9 @@ final class PodTemplateFields {
         }
     }
 
-    private void scalar(YamlNode node, JavaType type, String path) {
+    private void checkScalar(YamlNode node, JavaType type, String path) {
         if (!(node instanceof Scalar scalar)) {
-            expected(wanted(type), node, path);
+            rejectType(describeType(type), node, path);
             return;
         }
         if (!fits(scalar, type)) {
@@ -191,8 +187,8 @@ final class PodTemplateFields {
             findings.violation(
                     node.location(),
                     path,
-                    "must be " + wanted(type) + ", not "
-                            // A string may be a password, which is not for reports.
+                    "must be " + describeType(type) + ", not "
+                            // A string may be a password, so keep it out of the message.
                             + (kind == ScalarKind.STRING ? scalar.describe() : Scalars.shown(scalar))
                             + Scalars.hint(scalar, kind));
         }
@@ -226,7 +222,7 @@ final class PodTemplateFields {
         return Scalars.integer(scalar).filter(number -> number.bitLength() < 32).isPresent();
     }
 
-    private static String wanted(JavaType type) {
+    private static String describeType(JavaType type) {
         if (type.hasRawClass(Quantity.class)) {
             return "a quantity such as 500m or 1Gi";
         }
@@ -239,7 +235,7 @@ final class PodTemplateFields {
         return type.hasRawClass(String.class) ? "a string" : "a whole number";
     }
 
-    private void expected(String wanted, YamlNode node, String path) {
+    private void rejectType(String wanted, YamlNode node, String path) {
         findings.violation(node.location(), path, "must be " + wanted + ", not " + node.describe());
     }
 }

@@ -12,9 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Accepts fields of a pod template only if Kubernetes has them and neither the server nor a safe rollout depends on
- * them. Labels, affinity, tolerations, volumes and the like belong to the user; for containers see
- * {@link ContainersRule}.
+ * Accepts a pod template field only if it exists in Kubernetes and neither the server nor a safe rollout depends on it.
+ * The user may set labels, affinity, tolerations, volumes and the like. {@link ContainersRule} checks containers.
  */
 public final class PodTemplateRule implements SpecRule {
     private static final String PATH = "spec.podTemplate";
@@ -28,17 +27,17 @@ public final class PodTemplateRule implements SpecRule {
             "apps.kubernetes.io/pod-index",
             "controller-revision-hash");
 
-    /** The names of the volumes of our pods, and the names reserved for later versions. */
+    /** The names of ensembled's volumes, including names reserved for later versions. */
     private static final Pattern OWNED_VOLUMES = Pattern.compile("data|datalog|conf|logs|tmp|ensembled(-.*)?");
 
     @Override
     public void check(Mapping spec, Findings findings) {
         spec.mapping("podTemplate").ifPresent(template -> {
             new PodTemplateFields(findings).check(template, PATH);
-            metadata(template, findings);
+            checkMetadata(template, findings);
             template.mapping("spec").ifPresent(pod -> {
                 PodFields.check(pod, findings);
-                volumes(pod, serverClaims(spec), findings);
+                checkVolumes(pod, serverClaims(spec), findings);
             });
         });
     }
@@ -53,12 +52,12 @@ public final class PodTemplateRule implements SpecRule {
         return OWNED_LABELS.contains(key) || key.startsWith(ZooKeeperEnsemble.GROUP + "/");
     }
 
-    /** Whether a pod template may have this field of a pod. */
+    /** Whether a pod template may set this field of the pod spec. */
     public static boolean allowsField(String name) {
         return PodFields.ALLOWED.contains(name);
     }
 
-    /** The names that a StatefulSet gives to the claims of servers, in this ensemble and in ensembles that were not adopted. */
+    /** Matches the names of servers' PVCs, in this ensemble and in any ensemble with the default layout. */
     private static Pattern serverClaims(Mapping spec) {
         String templates = Stream.concat(
                         Stream.of("data", "datalog"),
@@ -69,7 +68,7 @@ public final class PodTemplateRule implements SpecRule {
         return Pattern.compile("(" + templates + ")-.*-[0-9]+");
     }
 
-    private static void metadata(Mapping template, Findings findings) {
+    private static void checkMetadata(Mapping template, Findings findings) {
         template.mapping("metadata").ifPresent(metadata -> metadata.fields().forEach((key, field) -> {
             if (!key.equals("labels") && !key.equals("annotations")) {
                 findings.violation(
@@ -91,7 +90,7 @@ public final class PodTemplateRule implements SpecRule {
         }
     }
 
-    private static void volumes(Mapping pod, Pattern serverClaims, Findings findings) {
+    private static void checkVolumes(Mapping pod, Pattern serverClaims, Findings findings) {
         List<YamlNode> volumes = pod.items("volumes");
         for (int index = 0; index < volumes.size(); index++) {
             if (volumes.get(index) instanceof Mapping volume) {

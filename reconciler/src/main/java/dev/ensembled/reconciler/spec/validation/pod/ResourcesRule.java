@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The resources of every container, as they are rendered: the values of the file over the defaults of the server's
- * container. Some API servers accept a StatefulSet whose pods they then refuse, so that a healthy server would be
- * stopped for a pod that is never created.
+ * Checks the effective resources of every container: the file's values merged over the server container's defaults.
+ * Some API servers accept a StatefulSet and then reject its pods, so a healthy server would be stopped for a
+ * replacement that is never created.
  */
 public final class ResourcesRule implements SpecRule {
     private static final String SERVER = "spec.containers[" + PodContainer.SERVER + "].resources";
@@ -29,16 +29,17 @@ public final class ResourcesRule implements SpecRule {
             Map<String, String> limits = new TreeMap<>();
             if (withHeap) {
                 String memory = ContainerMemory.containerMiB(heap) + "Mi";
-                put(requests, unset, "requests", "cpu", "100m");
-                put(requests, unset, "requests", "memory", memory);
-                put(limits, unset, "limits", "memory", memory);
+                putDefault(requests, unset, "requests", "cpu", "100m");
+                putDefault(requests, unset, "requests", "memory", memory);
+                putDefault(limits, unset, "limits", "memory", memory);
             }
-            Optional<String> ofServer = withHeap ? Optional.of(heap) : Optional.empty();
-            new ContainerResources(container, ofServer, requests, limits, findings).check();
+            Optional<String> serverHeap = withHeap ? Optional.of(heap) : Optional.empty();
+            new ContainerResources(container, serverHeap, requests, limits, findings).check();
         }
     }
 
-    private static void put(Map<String, String> defaults, Set<String> unset, String kind, String name, String amount) {
+    private static void putDefault(
+            Map<String, String> defaults, Set<String> unset, String kind, String name, String amount) {
         boolean removed = unset.contains(SERVER)
                 || unset.contains(SERVER + "." + kind)
                 || unset.contains(SERVER + "." + kind + "." + name);

@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Checks the security context of a pod or of a container against the Pod Security Standards.
+ * Checks the security context of a pod or container against the Pod Security Standards.
  *
- * @param path the path of the security context, for people
+ * @param path the security context's path, for messages
  */
 record SecurityContextCheck(PodSecurity level, String path, Findings findings) {
     private static final Set<String> BASELINE_CAPABILITIES = Set.of(
@@ -37,32 +37,32 @@ record SecurityContextCheck(PodSecurity level, String path, Findings findings) {
     private static final Set<String> PROFILES = Set.of("RuntimeDefault", "Localhost");
 
     void check(Mapping context) {
-        refuse(context, Scalars::isTrue, "privileged");
-        refuse(context, Scalars::isTrue, "windowsOptions", "hostProcess");
-        refuse(context, mount -> !mount.text().equals("Default"), "procMount");
-        refuse(context, profile -> !PROFILES.contains(profile.text()), "appArmorProfile", "type");
-        refuse(context, profile -> profile.text().equals("Unconfined"), "seccompProfile", "type");
-        refuse(context, type -> !SE_LINUX_TYPES.contains(type.text()), "seLinuxOptions", "type");
-        refuse(context, user -> !user.text().isEmpty(), "seLinuxOptions", "user");
-        refuse(context, role -> !role.text().isEmpty(), "seLinuxOptions", "role");
-        added(context);
+        rejectIf(context, Scalars::isTrue, "privileged");
+        rejectIf(context, Scalars::isTrue, "windowsOptions", "hostProcess");
+        rejectIf(context, mount -> !mount.text().equals("Default"), "procMount");
+        rejectIf(context, profile -> !PROFILES.contains(profile.text()), "appArmorProfile", "type");
+        rejectIf(context, profile -> profile.text().equals("Unconfined"), "seccompProfile", "type");
+        rejectIf(context, type -> !SE_LINUX_TYPES.contains(type.text()), "seLinuxOptions", "type");
+        rejectIf(context, user -> !user.text().isEmpty(), "seLinuxOptions", "user");
+        rejectIf(context, role -> !role.text().isEmpty(), "seLinuxOptions", "role");
+        checkAddedCapabilities(context);
         if (level == PodSecurity.RESTRICTED) {
-            restricted(context);
+            checkRestricted(context);
         }
     }
 
-    private void restricted(Mapping context) {
-        refuse(context, Scalars::isTrue, "allowPrivilegeEscalation");
-        refuse(context, nonRoot -> Scalars.isBoolean(nonRoot) && !Scalars.isTrue(nonRoot), "runAsNonRoot");
-        refuse(context, user -> user.text().equals("0"), "runAsUser");
+    private void checkRestricted(Mapping context) {
+        rejectIf(context, Scalars::isTrue, "allowPrivilegeEscalation");
+        rejectIf(context, nonRoot -> Scalars.isBoolean(nonRoot) && !Scalars.isTrue(nonRoot), "runAsNonRoot");
+        rejectIf(context, user -> user.text().equals("0"), "runAsUser");
         Optional<YamlNode> drop = context.find("capabilities", "drop").filter(list -> !Scalars.isNull(list));
-        boolean all = texts(context.items("capabilities", "drop")).contains("ALL");
-        if (drop.isPresent() && !all) {
+        boolean dropsAll = texts(context.items("capabilities", "drop")).contains("ALL");
+        if (drop.isPresent() && !dropsAll) {
             violation(drop.get().location(), "capabilities.drop");
         }
     }
 
-    private void added(Mapping context) {
+    private void checkAddedCapabilities(Mapping context) {
         Set<String> allowed = level == PodSecurity.RESTRICTED ? Set.of("NET_BIND_SERVICE") : BASELINE_CAPABILITIES;
         for (YamlNode item : context.items("capabilities", "add")) {
             if (item instanceof Scalar capability && !allowed.contains(capability.text())) {
@@ -71,8 +71,10 @@ record SecurityContextCheck(PodSecurity level, String path, Findings findings) {
         }
     }
 
-    private void refuse(Mapping context, Predicate<Scalar> bad, String... field) {
-        context.scalar(field).filter(bad).ifPresent(value -> violation(value.location(), String.join(".", field)));
+    private void rejectIf(Mapping context, Predicate<Scalar> forbidden, String... field) {
+        context.scalar(field)
+                .filter(forbidden)
+                .ifPresent(value -> violation(value.location(), String.join(".", field)));
     }
 
     private void violation(Location location, String field) {

@@ -8,9 +8,7 @@ import dev.ensembled.reconciler.spec.yaml.YamlNode.Mapping;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * What a pod template may set in the server's container. A closed list of fields, as for the pod ({@link PodFields}).
- */
+/** Checks the server's container against an allowlist of fields, as {@link PodFields} does for the pod. */
 record ServerContainerRule(PodContainer container, Findings findings) {
     private static final String PROBE = "the probes determine when a member is healthy";
     private static final String START = "it changes how the server starts";
@@ -42,7 +40,7 @@ record ServerContainerRule(PodContainer container, Findings findings) {
 
     void check() {
         container.fields().fields().forEach((key, field) -> {
-            if (!ALLOWED.contains(key) && PodTemplateFields.ofContainer(key) && !Scalars.isNull(field.value())) {
+            if (!ALLOWED.contains(key) && PodTemplateFields.isContainerField(key) && !Scalars.isNull(field.value())) {
                 String reason = REASONS.getOrDefault(key, "it is not in the list of allowed fields");
                 findings.violation(
                         field.key(),
@@ -50,17 +48,17 @@ record ServerContainerRule(PodContainer container, Findings findings) {
                         "ensembled owns this field: " + reason + ". Remove it");
             }
         });
-        container.each("env", this::variable);
-        container.each("volumeMounts", this::mount);
+        container.each("env", this::checkVariable);
+        container.each("volumeMounts", this::checkMount);
     }
 
-    private void variable(Mapping variable, String path) {
-        variable.scalar("name").ifPresent(name -> ServerVariables.objection(name.text())
+    private void checkVariable(Mapping variable, String path) {
+        variable.scalar("name").ifPresent(name -> ServerVariables.findError(name.text())
                 .ifPresent(why -> findings.violation(name.location(), path + ".name", why)));
     }
 
-    private void mount(Mapping mount, String path) {
-        mount.scalar("mountPath").ifPresent(target -> MountPaths.objection(target.text())
+    private void checkMount(Mapping mount, String path) {
+        mount.scalar("mountPath").ifPresent(target -> MountPaths.findError(target.text())
                 .ifPresent(why -> findings.violation(target.location(), path + ".mountPath", why)));
         mount.scalar("name")
                 .filter(volume -> PodTemplateRule.ownsVolume(volume.text()))

@@ -7,13 +7,13 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Environment variables that are read between the start of the server's container and the start of the server: by the
- * shell, the dynamic loader, the resolver, {@code start.sh}, the scripts of the image, or the JVM.
+ * The environment variables that affect the server's startup, and therefore cannot be set. They are read by the shell,
+ * the dynamic loader, the resolver, {@code start.sh}, the image's scripts or the JVM.
  */
 final class ServerVariables {
     private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
 
-    private static final Map<Pattern, String> READ = Map.of(
+    private static final Map<Pattern, String> RESERVED = Map.of(
             Pattern.compile("HOSTNAME|ENSEMBLED_.*"),
             "a server derives its id and the location of its data from it",
             Pattern.compile("ZOO.*|ZK_.*|JMX.*"),
@@ -29,22 +29,22 @@ final class ServerVariables {
 
     private ServerVariables() {}
 
-    /** Why a variable may not be set; empty if it may. */
-    static Optional<String> objection(String name) {
+    /** Returns why a variable cannot be set; empty if it can. */
+    static Optional<String> findError(String name) {
         if (!NAME.matcher(name).matches()) {
             return Optional.of("must consist of letters, digits and underscores, and not begin with a digit");
         }
-        return READ.entrySet().stream()
+        return RESERVED.entrySet().stream()
                 .filter(entry -> entry.getKey().matcher(name).matches())
                 .map(entry -> "ensembled owns this variable: " + entry.getValue())
                 .findFirst()
-                .map(why -> key(name)
+                .map(why -> configKey(name)
                         .map(key -> why + ". Set " + key + " in spec.config instead")
                         .orElseGet(() -> Intent.explained(why, name)));
     }
 
-    /** The key for which images have a variable, such as tickTime for ZOO_TICK_TIME. */
-    private static Optional<String> key(String variable) {
+    /** Maps a variable known from container images to its zoo.cfg key, such as ZOO_TICK_TIME to tickTime. */
+    private static Optional<String> configKey(String variable) {
         String letters =
                 variable.replaceFirst("^(ZOO_CFG|ZOO|ZOOKEEPER|ZK)_", "").replace("_", "");
         return ServerKeys.names().stream()

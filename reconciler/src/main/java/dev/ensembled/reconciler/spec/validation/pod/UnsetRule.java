@@ -15,16 +15,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What a null in the pod template may remove: defaults of ensembled that a platform may have to set itself, as
- * OpenShift does with users. Any other null has no effect, and is refused because its author expects an effect.
+ * Checks the nulls in a pod template. A null may remove a default that a platform needs to set itself, as OpenShift
+ * does with user ids. Any other null is rejected, because it has no effect although its author expects one.
  */
 public final class UnsetRule implements SpecRule {
     private static final String SERVER = "spec.containers[" + PodContainer.SERVER + "]";
 
-    /**
-     * The defaults that can be removed, with the strictest level of the Pod Security Standards that does not require
-     * them.
-     */
+    /** Maps each removable default to the strictest Pod Security Standards level that does not require it. */
     private static final Map<String, PodSecurity> DEFAULTS = new TreeMap<>(Map.ofEntries(
             entry("spec.affinity", PodSecurity.RESTRICTED),
             entry("spec.affinity.podAntiAffinity", PodSecurity.RESTRICTED),
@@ -63,19 +60,20 @@ public final class UnsetRule implements SpecRule {
 
     @Override
     public void check(Mapping spec, Findings findings) {
-        for (NullFields.Null each : NullFields.in(spec)) {
-            objection(each.path()).ifPresent(why -> findings.violation(each.location(), each.field(), why));
+        for (NullFields.Null candidate : NullFields.in(spec)) {
+            findError(candidate.path())
+                    .ifPresent(why -> findings.violation(candidate.location(), candidate.field(), why));
         }
         List<YamlNode> unset = spec.items(NullFields.FIELD);
         for (int index = 0; index < unset.size(); index++) {
             if (unset.get(index) instanceof Scalar path) {
                 String field = "spec." + NullFields.FIELD + "[" + index + "]";
-                objection(path.text()).ifPresent(why -> findings.violation(path.location(), field, why));
+                findError(path.text()).ifPresent(why -> findings.violation(path.location(), field, why));
             }
         }
     }
 
-    private Optional<String> objection(String path) {
+    private Optional<String> findError(String path) {
         PodSecurity needed = DEFAULTS.get(path);
         if (needed == null) {
             return Optional.of(HINTS.getOrDefault(
@@ -84,7 +82,8 @@ public final class UnsetRule implements SpecRule {
                             + Suggestion.didYouMean(
                                     path,
                                     DEFAULTS.keySet().stream()
-                                            .filter(each -> DEFAULTS.get(each).within(level))
+                                            .filter(candidate ->
+                                                    DEFAULTS.get(candidate).within(level))
                                             .toList())));
         }
         return needed.within(level)

@@ -10,18 +10,16 @@ import dev.ensembled.reconciler.spec.yaml.YamlNode.Scalar;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Notes keys of {@code config} and JVM options without effect, because a server reads them only if another key enables their feature.
- */
+/** Warns about {@code config} keys and JVM options that have no effect because their feature is not enabled. */
 public final class IneffectiveKeyRule implements SpecRule {
     private static final String ANY = "";
     /** More than the schema accepts. */
     private static final int MAX_SETTINGS = 512;
 
     /**
-     * Keys that begin with {@code prefix} take effect only together with another key.
+     * Keys that begin with {@code prefix} take effect only if the key {@code other} is set.
      *
-     * @param value the value that the other key must have; {@link #ANY} for any value
+     * @param value the required value of the other key; {@link #ANY} for any value
      */
     private record Condition(String prefix, String other, String value) {}
 
@@ -35,7 +33,7 @@ public final class IneffectiveKeyRule implements SpecRule {
             new Condition("multiAddress.reachability", "multiAddress.enabled", "true"),
             new Condition("emulate353TTLNodes", "extendedTypesEnabled", "true"));
 
-    /** A key of {@code config}, or the JVM option that stands for it. */
+    /** A {@code config} key, or the equivalent JVM option. */
     private record Setting(String key, String value, Location location, String field) {}
 
     @Override
@@ -47,7 +45,7 @@ public final class IneffectiveKeyRule implements SpecRule {
             CONDITIONS.stream()
                     .filter(condition -> setting.key().startsWith(condition.prefix())
                             && !setting.key().equals(condition.other()))
-                    .filter(condition -> !isMet(condition, settings) && !isMetBy(condition, spec))
+                    .filter(condition -> !isMet(condition, settings) && !isMetByMetrics(condition, spec))
                     .forEach(condition -> findings.note(
                             setting.location(),
                             setting.field(),
@@ -78,8 +76,8 @@ public final class IneffectiveKeyRule implements SpecRule {
         return settings.subList(0, Math.min(settings.size(), MAX_SETTINGS));
     }
 
-    /** {@code metrics} sets the provider whose other keys {@code config} may set. */
-    private static boolean isMetBy(Condition condition, Mapping spec) {
+    /** {@code spec.metrics} sets the provider, and {@code config} may set that provider's other keys. */
+    private static boolean isMetByMetrics(Condition condition, Mapping spec) {
         return condition.prefix().equals("metricsProvider.")
                 && spec.mapping("metrics").isPresent();
     }

@@ -19,8 +19,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Options {@code -XX:} with which a JVM does not start, such as those of Java 8 for the log of its collector. They are refused where the image
- * has Java 17, as official images have since 3.8.4 and 3.9.2, and noted elsewhere.
+ * Detects {@code -XX:} options that prevent the JVM from starting, such as the GC logging options of Java 8. They are
+ * errors if the image has Java 17, as the official images do since 3.8.4 and 3.9.2, and warnings otherwise.
  */
 public final class JavaOptionsRule implements SpecRule {
     private static final Pattern OFFICIAL = Pattern.compile("((docker\\.io/)?library/)?zookeeper:.*");
@@ -31,7 +31,7 @@ public final class JavaOptionsRule implements SpecRule {
     private static final String DIAGNOSTIC = "-XX:+UnlockDiagnosticVMOptions";
     private static final String IGNORE = "-XX:+IgnoreUnrecognizedVMOptions";
 
-    /** The other words of the line, by the name of the option. */
+    /** Maps each option's name to the rest of its line in {@code java-17-options.txt}. */
     private static final Map<String, String> KNOWN = load();
 
     private final JvmRule jvmRule;
@@ -67,7 +67,7 @@ public final class JavaOptionsRule implements SpecRule {
         for (int index = 0; index < texts.size(); index++) {
             Scalar option = options.get(index);
             String field = "spec.jvm.options[" + index + "]";
-            objection(texts.get(index), texts.subList(0, index)).ifPresent(text -> {
+            findError(texts.get(index), texts.subList(0, index)).ifPresent(text -> {
                 if (hasJava17(spec)) {
                     findings.violation(option.location(), field, text);
                 } else {
@@ -78,8 +78,8 @@ public final class JavaOptionsRule implements SpecRule {
     }
 
     private boolean isAccepted(String correction, List<String> before) {
-        return jvmRule.objection(correction).isEmpty()
-                && objection(correction, before).isEmpty();
+        return jvmRule.findError(correction).isEmpty()
+                && findError(correction, before).isEmpty();
     }
 
     private static boolean hasJava17(Mapping spec) {
@@ -92,7 +92,7 @@ public final class JavaOptionsRule implements SpecRule {
                         .isEmpty();
     }
 
-    private Optional<String> objection(String option, List<String> before) {
+    private Optional<String> findError(String option, List<String> before) {
         Matcher parts = OPTION.matcher(option);
         if (!parts.matches()) {
             return Optional.empty();
@@ -102,9 +102,9 @@ public final class JavaOptionsRule implements SpecRule {
         if (known == null) {
             String unknown = "Java 17 does not know " + name + ", and would not start: ";
             return Optional.of(Suggestion.closest(name, KNOWN.keySet())
-                    .filter(close ->
-                            isAccepted("-XX:" + parts.group(1) + close + option.substring(parts.end(2)), before))
-                    .map(close -> unknown + "did you mean " + close + "?")
+                    .filter(suggestion ->
+                            isAccepted("-XX:" + parts.group(1) + suggestion + option.substring(parts.end(2)), before))
+                    .map(suggestion -> unknown + "did you mean " + suggestion + "?")
                     .orElseGet(() -> Intent.explained(unknown + "remove it", option)));
         }
         boolean isSwitch = known.startsWith("switch");
@@ -117,7 +117,8 @@ public final class JavaOptionsRule implements SpecRule {
                                     + ": remove it");
         }
         Optional<String> other = before.stream()
-                .filter(one -> !one.equals(option) && COLLECTOR.matcher(one).matches())
+                .filter(earlier ->
+                        !earlier.equals(option) && COLLECTOR.matcher(earlier).matches())
                 .findFirst();
         if (other.isPresent() && COLLECTOR.matcher(option).matches()) {
             return Optional.of("Java would not start with two collectors: remove it, or " + other.get());
@@ -126,10 +127,10 @@ public final class JavaOptionsRule implements SpecRule {
             return Optional.of(
                     "Java would not start with this experimental option alone: add " + EXPERIMENTAL + " before it");
         }
-        // JvmRule refuses the others, or the installation allows them.
+        // Any other diagnostic option is rejected by JvmRule, or allowed by the policy.
         return known.endsWith("diagnostic")
                         && !before.contains(DIAGNOSTIC)
-                        && SafeJvmOptions.objection(option).isEmpty()
+                        && SafeJvmOptions.findError(option).isEmpty()
                 ? Optional.of("Java would not start with this diagnostic option alone: remove it, or add " + DIAGNOSTIC
                         + " before it if the daemon's policy allows that (ENSEMBLED_JVM_OPTIONS=any)")
                 : Optional.empty();

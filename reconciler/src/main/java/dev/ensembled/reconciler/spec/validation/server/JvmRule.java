@@ -15,12 +15,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The heap has a valid size, and the options reach the JVM unchanged and change no setting that ensembled owns. */
+/**
+ * Validates the heap size and the JVM options. Options must reach the JVM unchanged, and must not override a setting
+ * that ensembled owns.
+ */
 public final class JvmRule implements SpecRule {
     private static final BigDecimal MIN_HEAP = BigDecimal.valueOf(64L << 20);
     private static final BigDecimal MAX_HEAP = BigDecimal.valueOf(256L << 30);
     private static final Pattern OPTION = Pattern.compile(EnsembleSpec.OPTION_PATTERN);
-    /** A star stays as it is, since no file has the name of an option. */
+    /** Characters that the shell may interpret. An asterisk is safe, because no file name matches an option. */
     private static final Pattern SHELL = Pattern.compile("[^A-Za-z0-9_@%+=:,./*-]");
 
     private static final Pattern HEAP =
@@ -28,7 +31,7 @@ public final class JvmRule implements SpecRule {
     private static final Pattern ALLOWED = Pattern.compile(
             "-(D[^=]|X|ea|da|esa|dsa|javaagent:|agentlib:|agentpath:|verbose:|server$)\\S*|--(add-|enable-|illegal-)\\S+");
     private static final String ZOOKEEPER_PROPERTY = "-Dzookeeper.";
-    private static final List<String> NAME_CACHE =
+    private static final List<String> DNS_CACHE_OPTIONS =
             List.of("-Dsun.net.inetaddr.ttl", "-Dsun.net.inetaddr.negative.ttl", "-Dnetworkaddress.cache");
 
     private final JvmOptions accepted;
@@ -39,21 +42,21 @@ public final class JvmRule implements SpecRule {
 
     @Override
     public void check(Mapping spec, Findings findings) {
-        spec.string("jvm", "heap").ifPresent(heap -> heap(heap, findings));
+        spec.string("jvm", "heap").ifPresent(heap -> checkHeap(heap, findings));
         List<YamlNode> options = spec.items("jvm", "options");
         for (int index = 0; index < options.size(); index++) {
             if (options.get(index) instanceof Scalar option
                     && option.kind() == ScalarKind.STRING
                     && OPTION.matcher(option.text()).matches()) {
                 String field = "spec.jvm.options[" + index + "]";
-                objection(option.text())
+                findError(option.text())
                         .ifPresent(text ->
                                 findings.violation(option.location(), field, Intent.explained(text, option.text())));
             }
         }
     }
 
-    /** Whether a text is a size of a heap within the range that ZooKeeper can use. */
+    /** Whether the text is a heap size within the range that ZooKeeper can use. */
     public static boolean isHeap(String heap) {
         return Bytes.of(heap).filter(JvmRule::isUsable).isPresent();
     }
@@ -62,7 +65,7 @@ public final class JvmRule implements SpecRule {
         return heap.compareTo(MIN_HEAP) >= 0 && heap.compareTo(MAX_HEAP) <= 0;
     }
 
-    private static void heap(Scalar heap, Findings findings) {
+    private static void checkHeap(Scalar heap, Findings findings) {
         Bytes.of(heap.text())
                 .filter(bytes -> !isUsable(bytes))
                 .ifPresent(bytes -> findings.violation(
@@ -70,11 +73,11 @@ public final class JvmRule implements SpecRule {
     }
 
     /** Why an option is rejected; empty if it is accepted. */
-    Optional<String> objection(String option) {
+    Optional<String> findError(String option) {
         if (HEAP.matcher(option).matches()) {
             return Optional.of("the heap size is set by spec.jvm.heap: remove " + option);
         }
-        if (NAME_CACHE.stream().anyMatch(option::startsWith)) {
+        if (DNS_CACHE_OPTIONS.stream().anyMatch(option::startsWith)) {
             return Optional.of("ensembled sets how long servers cache host names, since a restarted server has a new"
                     + " address: remove it");
         }
@@ -96,6 +99,6 @@ public final class JvmRule implements SpecRule {
         if (!ALLOWED.matcher(option).matches()) {
             return Optional.of(option + " is not a supported option: use options of the JVM, such as -D, -X or -XX:");
         }
-        return accepted == JvmOptions.ANY ? Optional.empty() : SafeJvmOptions.objection(option);
+        return accepted == JvmOptions.ANY ? Optional.empty() : SafeJvmOptions.findError(option);
     }
 }

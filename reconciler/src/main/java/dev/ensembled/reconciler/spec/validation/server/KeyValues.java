@@ -4,7 +4,7 @@ import dev.ensembled.reconciler.spec.validation.server.ServerKeys.ServerKey;
 import java.util.Map;
 import java.util.Optional;
 
-/** The values that a key of ZooKeeper accepts, whether {@code config} or a JVM option sets it. */
+/** Validates the value of a ZooKeeper key, whether {@code config} or a JVM option sets it. */
 final class KeyValues {
     /** The ranges in ZooKeeper's administrator's guide; a limit of 0 means no limit. */
     private static final Map<String, Range> RANGES = Map.of(
@@ -19,7 +19,7 @@ final class KeyValues {
             "maxSessionTimeout", new Range(1, Integer.MAX_VALUE, "milliseconds"));
 
     private record Range(long min, long max, String unit) {
-        Optional<String> objection(String value) {
+        Optional<String> findError(String value) {
             return value.matches("[0-9]{1,10}") && Long.parseLong(value) >= min && Long.parseLong(value) <= max
                     ? Optional.empty()
                     : Optional.of("must be a whole number from %d to %d (%s)".formatted(min, max, unit));
@@ -29,13 +29,13 @@ final class KeyValues {
     private KeyValues() {}
 
     /** What is wrong with a value; empty if it is valid. */
-    static Optional<String> objection(String key, String value) {
+    static Optional<String> findError(String key, String value) {
         return RANGES.containsKey(key)
-                ? RANGES.get(key).objection(value)
-                : kind(key).objection(value);
+                ? RANGES.get(key).findError(value)
+                : kind(key).findError(value);
     }
 
-    /** The risk of a value; empty if it has none. */
+    /** Returns a warning if the value is valid but risky. */
     static Optional<String> warning(String key, String value) {
         if (key.equals("extendedTypesEnabled") && value.equals("false")) {
             return Optional.of("servers delete existing znodes with a time to live when they start");
@@ -45,9 +45,9 @@ final class KeyValues {
                 : Optional.empty();
     }
 
-    /** The kind of value of a key. The name after the prefix of an authentication provider is free. */
+    /** Returns the type of a key's value. Any name may follow {@code authProvider.}. */
     static ValueKind kind(String key) {
-        ValueKind otherwise = key.startsWith("authProvider.") ? ValueKind.CLASS : ValueKind.TEXT;
-        return ServerKeys.of(key).map(ServerKey::kind).orElse(otherwise);
+        ValueKind fallback = key.startsWith("authProvider.") ? ValueKind.CLASS : ValueKind.TEXT;
+        return ServerKeys.of(key).map(ServerKey::kind).orElse(fallback);
     }
 }

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** The keys of zoo.cfg that belong to ensembled, and the keys that the user may set. */
+/** Distinguishes the zoo.cfg keys that ensembled owns from the keys that the user may set. */
 public final class OwnedKeys {
     private static final String PORTS = "Services and probes depend on the port";
     private static final String TLS = "spec.tls.client sets it";
@@ -20,13 +20,10 @@ public final class OwnedKeys {
     private static final String SASL = "authentication between servers is not supported yet";
     private static final String MEMBERSHIP = "the membership is set by spec.voters and spec.observers";
 
-    /**
-     * Keys that ensembled sets or forbids, with the reason; a key that ends in a dot stands for all keys with that
-     * prefix.
-     */
+    /** The keys that ensembled sets or forbids, with the reason. A key that ends in a dot is a prefix. */
     private static final Map<String, String> OWNED = owned();
 
-    /** Prefixes after which the name is free. */
+    /** Prefixes that any name may follow. */
     private static final List<String> PREFIXES = List.of("authProvider.", "metricsProvider.");
 
     private static final Pattern SERVER_LINE = Pattern.compile("server\\.[0-9]+");
@@ -77,7 +74,7 @@ public final class OwnedKeys {
         List.of(keys).forEach(key -> owned.put(key, reason));
     }
 
-    /** Why a key may not be set; empty if it may. */
+    /** Returns why a key cannot be set; empty if it can. */
     public static Optional<String> whyOwned(String key) {
         String exact = OWNED.get(key);
         if (exact != null) {
@@ -97,7 +94,7 @@ public final class OwnedKeys {
                 || key.startsWith("authProvider.");
     }
 
-    /** The objection to a key that the version of the spec does not read yet. */
+    /** Returns an error if the spec's ZooKeeper version is too old for the key. */
     static Optional<String> tooNew(ServerKeys.ServerKey key, Mapping spec) {
         return spec.string("version")
                 .map(Scalar::text)
@@ -106,13 +103,14 @@ public final class OwnedKeys {
                         + " and later do: remove it, or change version");
     }
 
-    /** The key that was probably meant by an unknown one: a difference of case, or a keystroke in a long name. */
+    /** Suggests a correction for an unknown key: a difference in case, or a typo in a long name. */
     static Optional<String> suggestion(String key) {
         Optional<String> prefix = PREFIXES.stream()
-                .filter(each -> key.regionMatches(true, 0, each, 0, each.length()) && !key.startsWith(each))
+                .filter(candidate ->
+                        key.regionMatches(true, 0, candidate, 0, candidate.length()) && !key.startsWith(candidate))
                 .findFirst();
         if (prefix.isPresent()) {
-            return prefix.map(each -> each + key.substring(each.length()));
+            return prefix.map(candidate -> candidate + key.substring(candidate.length()));
         }
         Set<String> names = new TreeSet<>(ServerKeys.names());
         OWNED.keySet().stream().filter(name -> !name.endsWith(".")).forEach(names::add);

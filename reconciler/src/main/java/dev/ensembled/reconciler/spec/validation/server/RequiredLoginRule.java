@@ -12,10 +12,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Servers that serve only clients with a login serve ensembled, too, which tests each server after its restart and changes the membership.
+ * Checks that servers which require authentication still accept ensembled. ensembled connects to test each server after
+ * a restart, and to change the membership.
  *
- * <p>A server that requires a scheme for which it has no authentication provider runs, and never serves. Any other serves a client that has logged in by any of
- * the required schemes.
+ * <p>A server that requires a scheme without an authentication provider runs, but never serves. Otherwise, a server
+ * accepts a client that authenticates with any one of the required schemes.
  */
 public final class RequiredLoginRule implements SpecRule {
     private static final String SASL_ONLY = "sessionRequireClientSASLAuth";
@@ -23,14 +24,14 @@ public final class RequiredLoginRule implements SpecRule {
     private static final String SCHEMES = "enforce.auth.schemes";
     private static final String SASL = "sasl";
     private static final String X509 = "x509";
-    /** Each server has the providers of these, and ensembled always logs in by {@code digest}. */
-    private static final Set<String> ALWAYS = Set.of("digest", "ip");
+    /** Every server has providers for these schemes, and ensembled always authenticates with {@code digest}. */
+    private static final Set<String> BUILT_IN_SCHEMES = Set.of("digest", "ip");
 
     private static final String USERS = "set spec.credentials.users to true (docs/users.md)";
 
     @Override
     public void check(Mapping spec, Findings findings) {
-        options(spec, findings);
+        checkJvmOptions(spec, findings);
         Optional<Scalar> saslOnly = enabled(spec, SASL_ONLY);
         if (saslOnly.isPresent()) {
             if (!hasUsers(spec)) {
@@ -43,7 +44,7 @@ public final class RequiredLoginRule implements SpecRule {
         }
         enabled(spec, ENABLED).ifPresent(enabled -> spec.scalar("config", SCHEMES)
                 .ifPresentOrElse(
-                        schemes -> objection(spec, schemes)
+                        schemes -> findError(spec, schemes)
                                 .ifPresent(text -> findings.violation(schemes.location(), path(SCHEMES), text)),
                         () -> findings.violation(
                                 enabled.location(),
@@ -52,8 +53,8 @@ public final class RequiredLoginRule implements SpecRule {
                                         + " is set: add it, for example with the value sasl")));
     }
 
-    /** Where a login is required has to be in one place, to be checked. */
-    private static void options(Mapping spec, Findings findings) {
+    /** Rejects the JVM option form of these keys, so that they only need to be checked in {@code config}. */
+    private static void checkJvmOptions(Mapping spec, Findings findings) {
         for (SystemProperty property : SystemProperty.of(spec)) {
             property.key()
                     .filter(key -> rejects(property))
@@ -68,29 +69,29 @@ public final class RequiredLoginRule implements SpecRule {
                 && !property.value().isEmpty();
     }
 
-    private static Optional<String> objection(Mapping spec, Scalar value) {
+    private static Optional<String> findError(Mapping spec, Scalar value) {
         List<String> schemes =
                 Arrays.stream(value.text().split(",", 0)).map(String::trim).toList();
         return schemes.stream()
                 .filter(scheme -> !hasProvider(spec, scheme))
                 .findFirst()
-                .map(RequiredLoginRule::withoutProvider)
-                .or(() -> schemes.stream().anyMatch(scheme -> logsIn(spec, scheme))
+                .map(RequiredLoginRule::missingProviderMessage)
+                .or(() -> schemes.stream().anyMatch(scheme -> canAuthenticate(spec, scheme))
                         ? Optional.empty()
-                        : Optional.of(withoutLogin(schemes)));
+                        : Optional.of(cannotAuthenticateMessage(schemes)));
     }
 
     private static boolean hasProvider(Mapping spec, String scheme) {
-        boolean own = spec.mapping("config").stream()
+        boolean hasCustomProvider = spec.mapping("config").stream()
                 .flatMap(config -> config.fields().keySet().stream())
                 .anyMatch(key -> key.startsWith("authProvider."));
-        return ALWAYS.contains(scheme)
-                || (own && !scheme.isEmpty())
+        return BUILT_IN_SCHEMES.contains(scheme)
+                || (hasCustomProvider && !scheme.isEmpty())
                 || (scheme.equals(SASL) && hasUsers(spec))
                 || (scheme.equals(X509) && spec.mapping("tls", "client").isPresent());
     }
 
-    private static String withoutProvider(String scheme) {
+    private static String missingProviderMessage(String scheme) {
         String remedy =
                 switch (scheme) {
                     case SASL -> USERS;
@@ -101,13 +102,13 @@ public final class RequiredLoginRule implements SpecRule {
                 + remedy;
     }
 
-    private static boolean logsIn(Mapping spec, String scheme) {
-        return ALWAYS.contains(scheme)
+    private static boolean canAuthenticate(Mapping spec, String scheme) {
+        return BUILT_IN_SCHEMES.contains(scheme)
                 || (scheme.equals(SASL) && hasUsers(spec))
                 || (scheme.equals(X509) && presentsCertificate(spec));
     }
 
-    /** Whether ensembled presents a client certificate to the servers, which it does only where they accept nothing else. */
+    /** Whether ensembled presents a client certificate. It does so only if the servers accept nothing else. */
     private static boolean presentsCertificate(Mapping spec) {
         return spec.scalar("tls", "client", "required").filter(Scalars::isTrue).isPresent()
                 && spec.scalar("tls", "client", "authentication")
@@ -115,7 +116,7 @@ public final class RequiredLoginRule implements SpecRule {
                         .isPresent();
     }
 
-    private static String withoutLogin(List<String> schemes) {
+    private static String cannotAuthenticateMessage(List<String> schemes) {
         return "ensembled could not log in, and no server would serve it: "
                 + (schemes.contains(X509)
                         ? "set required to true and authentication to Need in spec.tls.client, or add sasl and "
@@ -127,7 +128,7 @@ public final class RequiredLoginRule implements SpecRule {
         return spec.scalar("credentials", "users").filter(Scalars::isTrue).isPresent();
     }
 
-    /** As ZooKeeper reads it: a string is as good as a boolean. */
+    /** Parses the flag as ZooKeeper does, which also accepts the string "true". */
     private static Optional<Scalar> enabled(Mapping spec, String key) {
         return spec.scalar("config", key).filter(value -> value.text().equalsIgnoreCase("true"));
     }

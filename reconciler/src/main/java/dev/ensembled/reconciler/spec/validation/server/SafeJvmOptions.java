@@ -8,13 +8,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Options of the JVM that neither run code nor write files outside /logs, as far as the option shows it. A closed list:
- * an option that is not known to be harmless is refused, because every JVM has harmful options that no list contains.
+ * The allowlist of JVM options that neither run code nor write files outside /logs, judging by the option alone.
+ * Unknown options are rejected, because no denylist could cover every harmful option of every JVM.
  */
 final class SafeJvmOptions {
     private static final String ALLOW = ": remove it. The daemon's policy can allow it (ENSEMBLED_JVM_OPTIONS=any)";
 
-    /** Refused options with a more specific reason, by how the option begins. */
+    /** More specific reasons for rejected options, keyed by the option's prefix. */
     private static final Map<String, String> REASONS = Map.ofEntries(
             Map.entry("-javaagent", "runs code"),
             Map.entry("-agent", "runs code"),
@@ -31,7 +31,7 @@ final class SafeJvmOptions {
 
     private static final Pattern SWITCH = Pattern.compile("-XX:[+-](\\w+)");
     private static final Pattern NUMBER = Pattern.compile("-XX:\\w+=[0-9]+(\\.[0-9]+)?[kKmMgGtT]?");
-    private static final Pattern NO_NUMBER = Pattern.compile(
+    private static final Pattern NOT_NUMERIC = Pattern.compile(
             "-XX:(OnError|OnOutOfMemoryError|Flags|VMOptionsFile|\\w*(File|Path|Command|Options|At))=.*");
     private static final Pattern WORD = Pattern.compile(
             "-XX:(NativeMemoryTracking=(off|summary|detail)" + "|ShenandoahGC(Mode|Heuristics)=[a-z]+)");
@@ -71,12 +71,12 @@ final class SafeJvmOptions {
     /** A file in the pod, not a URL. */
     private static final Pattern LOGIN_FILE = Pattern.compile("-Djava\\.security\\.auth\\.login\\.config==?/[\\w./-]+");
 
-    private static final List<String> PROPERTIES_BELOW = List.of("zookeeper.", "jute.", "jdk.tls.");
+    private static final List<String> PROPERTY_PREFIXES = List.of("zookeeper.", "jute.", "jdk.tls.");
 
     private SafeJvmOptions() {}
 
-    /** Why an option is not accepted; empty if it is harmless. */
-    static Optional<String> objection(String option) {
+    /** Returns why an option is rejected; empty if it is harmless. */
+    static Optional<String> findError(String option) {
         return isSafe(option) ? Optional.empty() : Optional.of(reason(option) + ALLOW);
     }
 
@@ -113,22 +113,22 @@ final class SafeJvmOptions {
                 || PLAIN.matcher(option).matches();
     }
 
-    /** Whether an option has a harmless number as its value. OnError=1 would run the command 1. */
+    /** Whether the option has a harmless numeric value. Some do not: OnError=1 would run the command "1". */
     private static boolean isSafeNumber(String option) {
-        return NUMBER.matcher(option).matches() && !NO_NUMBER.matcher(option).matches();
+        return NUMBER.matcher(option).matches() && !NOT_NUMERIC.matcher(option).matches();
     }
 
     private static boolean isSafeProperty(String name) {
         return PROPERTIES.contains(name)
-                || isZooKeepers(name)
-                || (PROPERTIES_BELOW.stream().anyMatch(name::startsWith) && !name.startsWith("zookeeper.log."));
+                || isZooKeeperProperty(name)
+                || (PROPERTY_PREFIXES.stream().anyMatch(name::startsWith) && !name.startsWith("zookeeper.log."));
     }
 
     /**
-     * Whether only ZooKeeper reads this name; {@link SystemPropertyRule} checks these, and names the setting to use in
-     * their place.
+     * Whether only ZooKeeper reads this property. {@link SystemPropertyRule} checks those, and suggests the right
+     * setting.
      */
-    private static boolean isZooKeepers(String name) {
+    private static boolean isZooKeeperProperty(String name) {
         return !name.startsWith("java.")
                 && (ServerKeys.of(name).isPresent()
                         || ServerKeys.ofHeading(name).isPresent());

@@ -13,10 +13,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The keys that ZooKeeper reads, and from where: from zoo.cfg, from a system property that it derives from each other
- * key of zoo.cfg with the prefix {@code zookeeper.}, or from a system property of another name, which zoo.cfg cannot
- * set. Taken from the classes of the server, because the names in the administrator's guide are not always the names
- * that the server reads.
+ * The keys that ZooKeeper reads, and where it reads each: from zoo.cfg directly, from a {@code zookeeper.} system
+ * property that it derives from zoo.cfg, or from a system property that zoo.cfg cannot set. The list was taken from the
+ * server's classes, because the administrator's guide does not always use the names that the server reads.
  */
 public final class ServerKeys {
     private static final String RESOURCE = "zoo-cfg-keys.txt";
@@ -55,7 +54,7 @@ public final class ServerKeys {
         return Optional.ofNullable(KEYS.get(name));
     }
 
-    /** The key that a heading of the administrator's guide describes, if the heading is not a key itself. */
+    /** Returns the key described under a heading of the administrator's guide, if the heading differs from the key. */
     static Optional<String> ofHeading(String heading) {
         return Optional.ofNullable(HEADINGS.get(heading));
     }

@@ -12,9 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An option {@code -Dname=value} of {@code jvm.options}.
+ * A {@code -Dname=value} option in {@code jvm.options}.
  *
- * @param field the path of the option in the file
+ * @param field the option's path in the file
  */
 record SystemProperty(String name, String value, Location location, String field) {
     static final String PREFIX = "zookeeper.";
@@ -23,7 +23,7 @@ record SystemProperty(String name, String value, Location location, String field
     /** The schema rejects more options. */
     private static final int MAX_OPTIONS = 64;
     /** Properties that ZooKeeper reads with and without the prefix. */
-    private static final Set<String> BOTH_WAYS = Set.of(
+    private static final Set<String> PREFIX_OPTIONAL = Set.of(
             "fsync.warningthresholdms", "leader.closeSocketAsync", "learner.asyncSending", "learner.closeSocketAsync");
 
     static List<SystemProperty> of(Mapping spec) {
@@ -45,7 +45,7 @@ record SystemProperty(String name, String value, Location location, String field
     Optional<String> key() {
         return name.startsWith(PREFIX)
                 ? Optional.of(name.substring(PREFIX.length()))
-                : Optional.of(name).filter(BOTH_WAYS::contains);
+                : Optional.of(name).filter(PREFIX_OPTIONAL::contains);
     }
 
     boolean sets(String key) {

@@ -14,9 +14,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Checks options such as {@code -Dzookeeper.snapCount=5} like the keys of {@code config}, and rejects those that zoo.cfg would override.
- * Some faults that are violations in {@code config} are notes here, because released versions accept such options. Options that ensembled owns are
- * rejected by {@link JvmRule}.
+ * Checks options such as {@code -Dzookeeper.snapCount=5} like {@code config} keys, and rejects options that zoo.cfg
+ * would override. Some mistakes that are errors in {@code config} are only warnings here, because released versions
+ * accept such options. {@link JvmRule} rejects the options that ensembled owns.
  */
 public final class SystemPropertyRule implements SpecRule {
     private static final String LOG_LEVEL = "console.threshold";
@@ -34,28 +34,30 @@ public final class SystemPropertyRule implements SpecRule {
                 continue;
             }
             List<SystemProperty> later = properties.subList(index + 1, properties.size());
-            objection(property, spec)
+            findError(property, spec)
                     .ifPresentOrElse(
                             text -> findings.violation(property.location(), property.field(), text),
-                            () -> overridden(property, later, spec)
+                            () -> overrideWarning(property, later, spec)
                                     .or(() -> warning(property, spec))
                                     .ifPresent(text -> findings.note(property.location(), property.field(), text)));
         }
     }
 
-    /** The log configuration of the image reads {@code log.*}, which only the daemon's policy can allow. */
+    /**
+     * The image's logging configuration reads {@code log.*}, and only the daemon's policy can allow those properties.
+     */
     private static boolean isCheckedElsewhere(String key) {
         return OwnedKeys.whyOwned(key).isPresent() || VoteCountingRule.isVoteCountingKey(key) || key.startsWith("log.");
     }
 
-    private static Optional<String> objection(SystemProperty property, Mapping spec) {
+    private static Optional<String> findError(SystemProperty property, Mapping spec) {
         String name = property.name();
         if (name.startsWith(PREFIX)) {
-            return prefixed(name.substring(PREFIX.length()), property.value(), spec);
+            return findPrefixedError(name.substring(PREFIX.length()), property.value(), spec);
         }
         Optional<ServerKey> known = ServerKeys.of(name);
         if (known.filter(key -> key.where() == Where.JVM).isPresent()) {
-            return known.get().kind().objection(property.value()).map(text -> "the value of " + name + " " + text);
+            return known.get().kind().findError(property.value()).map(text -> "the value of " + name + " " + text);
         }
         return known.filter(
                         key -> key.where() != Where.ELSEWHERE && property.key().isEmpty())
@@ -65,11 +67,11 @@ public final class SystemPropertyRule implements SpecRule {
                         + new Correction(key, property.value(), spec).advice("set " + key + " in spec.config"));
     }
 
-    private static Optional<String> prefixed(String key, String value, Mapping spec) {
+    private static Optional<String> findPrefixedError(String key, String value, Mapping spec) {
         Optional<ServerKey> known = ServerKeys.of(key);
         String unread = "the server does not read " + PREFIX + key + ": ";
         if (known.isEmpty()) {
-            return Correction.meant(key).map(meant -> unread + didYouMean(meant, value, spec));
+            return Correction.intendedKey(key).map(intendedKey -> unread + didYouMean(intendedKey, value, spec));
         }
         Correction moved = new Correction(key, value, spec);
         if (known.get().where() == Where.JVM) {
@@ -84,16 +86,16 @@ public final class SystemPropertyRule implements SpecRule {
         }
         return OwnedKeys.tooNew(known.get(), spec).or(() -> known.get()
                 .kind()
-                .objection(value)
+                .findError(value)
                 .map(text -> "the value of " + key + " "
-                        + KeyValues.objection(key, value).orElse(text)));
+                        + KeyValues.findError(key, value).orElse(text)));
     }
 
     private static String didYouMean(String key, String value, Mapping spec) {
         return new Correction(key, value, spec).advice("did you mean " + key + "? Set it in spec.config");
     }
 
-    private static Optional<String> overridden(SystemProperty property, List<SystemProperty> later, Mapping spec) {
+    private static Optional<String> overrideWarning(SystemProperty property, List<SystemProperty> later, Mapping spec) {
         return later.stream()
                 .filter(other -> other.name().equals(property.name()))
                 .map(SystemProperty::field)
@@ -111,9 +113,9 @@ public final class SystemPropertyRule implements SpecRule {
             return Optional.of("is read by clients and tools only, not by servers: remove it");
         }
         if (property.key().isEmpty()) {
-            return Correction.meantProperty(key)
-                    .filter(meant -> !meant.equals(key))
-                    .map(meant -> UNREAD + ": " + didYouMean(meant, value, spec));
+            return Correction.intendedProperty(key)
+                    .filter(intendedKey -> !intendedKey.equals(key))
+                    .map(intendedKey -> UNREAD + ": " + didYouMean(intendedKey, value, spec));
         }
         if (key.equals(LOG_LEVEL)) {
             return LEVELS.matcher(value).matches()
@@ -122,7 +124,7 @@ public final class SystemPropertyRule implements SpecRule {
                             "is not a level of the log, which becomes DEBUG: use TRACE, DEBUG, INFO, WARN or ERROR");
         }
         if (!OwnedKeys.known(key)) {
-            return Optional.of(unknown(key, value, spec));
+            return Optional.of(unknownPropertyMessage(key, value, spec));
         }
         return new Correction(key, value, spec)
                 .rejection()
@@ -130,10 +132,11 @@ public final class SystemPropertyRule implements SpecRule {
                 .or(() -> KeyValues.warning(key, value));
     }
 
-    private static String unknown(String key, String value, Mapping spec) {
+    private static String unknownPropertyMessage(String key, String value, Mapping spec) {
         return Intent.of(key)
                 .map(advice -> UNREAD + ". " + advice)
-                .or(() -> Correction.meantProperty(key).map(meant -> UNREAD + ": " + didYouMean(meant, value, spec)))
+                .or(() -> Correction.intendedProperty(key)
+                        .map(intendedKey -> UNREAD + ": " + didYouMean(intendedKey, value, spec)))
                 .orElse(UNREAD + ": remove it, unless a plugin does");
     }
 }

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The kind of value that ZooKeeper expects for a key. With some values of another kind ZooKeeper does not start, and
- * with others it silently uses its default.
+ * The type of value that ZooKeeper expects for a key. Given a value of the wrong type, ZooKeeper either fails to start
+ * or silently uses its default.
  */
 enum ValueKind {
     INT("int", "-?(0|[1-9][0-9]{0,9})", "a whole number"),
@@ -24,13 +24,13 @@ enum ValueKind {
     TEXT("text", ".*", "a string");
 
     private final String word;
-    private final Pattern form;
-    private final String wanted;
+    private final Pattern pattern;
+    private final String description;
 
-    ValueKind(String word, String form, String wanted) {
+    ValueKind(String word, String pattern, String description) {
         this.word = word;
-        this.form = Pattern.compile(form);
-        this.wanted = wanted;
+        this.pattern = Pattern.compile(pattern);
+        this.description = description;
     }
 
     static ValueKind of(String word) {
@@ -40,7 +40,7 @@ enum ValueKind {
                 .orElseThrow(() -> new IllegalArgumentException("no kind of value: " + word));
     }
 
-    /** The kind of scalar by which YAML writes such a value. */
+    /** The YAML scalar type of such a value. */
     ScalarKind scalar() {
         return switch (this) {
             case INT, LONG, NUMBER -> ScalarKind.INTEGER;
@@ -49,10 +49,10 @@ enum ValueKind {
         };
     }
 
-    /** What is wrong with a value, for people; empty if it is valid. */
-    Optional<String> objection(String value) {
-        boolean fits =
-                form.matcher(value).matches() && (this != INT || Long.parseLong(value) == (int) Long.parseLong(value));
-        return fits ? Optional.empty() : Optional.of("must be " + wanted);
+    /** Returns the error message for an invalid value; empty if the value is valid. */
+    Optional<String> findError(String value) {
+        boolean fits = pattern.matcher(value).matches()
+                && (this != INT || Long.parseLong(value) == (int) Long.parseLong(value));
+        return fits ? Optional.empty() : Optional.of("must be " + description);
     }
 }

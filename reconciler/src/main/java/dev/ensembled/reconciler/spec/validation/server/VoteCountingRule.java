@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Groups and weights in {@code config}, by which votes are counted, as ZooKeeper's QuorumHierarchical requires them:
- * every voter is in exactly one group, no other server is in a group, and weights occur only together with groups.
+ * Checks the groups and weights in {@code config} against the requirements of ZooKeeper's QuorumHierarchical: every
+ * voter is in exactly one group, no other server is in a group, and weights require groups.
  */
 public final class VoteCountingRule implements SpecRule {
     private static final String GROUP = "group";
@@ -38,7 +38,7 @@ public final class VoteCountingRule implements SpecRule {
 
     @Override
     public void check(Mapping spec, Findings findings) {
-        spec.mapping("config").ifPresent(config -> new Count(findings, MembershipRule.voters(spec))
+        spec.mapping("config").ifPresent(config -> new QuorumCheck(findings, MembershipRule.voters(spec))
                 .check(select(config, GROUP), select(config, WEIGHT)));
     }
 
@@ -52,23 +52,23 @@ public final class VoteCountingRule implements SpecRule {
         return selected;
     }
 
-    /** The votes, as far as they have been read. */
-    private static final class Count {
+    /** Collects and validates the groups and weights of one spec. */
+    private static final class QuorumCheck {
         private final Findings findings;
         private final Optional<Integer> voters;
         private final Map<Integer, String> groupOf = new LinkedHashMap<>();
         private final Map<Integer, Integer> weightOf = new LinkedHashMap<>();
-        /** Whether all groups and weights could be read; otherwise what follows from all of them is not checked. */
+        /** Whether every group and weight was valid. The checks that span all of them run only in that case. */
         private boolean complete = true;
 
-        Count(Findings findings, Optional<Integer> voters) {
+        QuorumCheck(Findings findings, Optional<Integer> voters) {
             this.findings = findings;
             this.voters = voters;
         }
 
         void check(Map<String, Field> groups, Map<String, Field> weights) {
-            groups.forEach(this::group);
-            weights.forEach(this::weight);
+            groups.forEach(this::checkGroup);
+            weights.forEach(this::checkWeight);
             if (complete && groups.isEmpty() && !weights.isEmpty()) {
                 String first = weights.keySet().iterator().next();
                 findings.violation(
@@ -77,64 +77,64 @@ public final class VoteCountingRule implements SpecRule {
                         "weights require groups, without which ZooKeeper does not start: put every voter in a group,"
                                 + " such as group.1: '1:2:3', or remove the weights");
             } else if (complete && !groups.isEmpty() && voters.isPresent()) {
-                everyVoterInAGroup(groups.values().iterator().next());
-                someWeight(weights);
-                everyVoterCanBeRestarted(groups, weights);
+                checkEveryVoterHasGroup(groups.values().iterator().next());
+                checkNotAllWeightsZero(weights);
+                checkEveryVoterCanRestart(groups, weights);
             }
         }
 
-        private void group(String key, Field field) {
+        private void checkGroup(String key, Field field) {
             if (!GROUP_KEY.matcher(key).matches()) {
-                refuse(field, key, "must have the form group.N, with a number N without leading zeros");
+                reject(field, key, "must have the form group.N, with a number N without leading zeros");
                 return;
             }
             value(field).ifPresent(value -> {
                 if (!VOTERS.matcher(value.text()).matches()) {
-                    refuse(value, key, "must be ids of voters, separated by colons, such as '1:2:3'");
+                    reject(value, key, "must be ids of voters, separated by colons, such as '1:2:3'");
                     return;
                 }
-                List.of(value.text().split(":", -1)).forEach(id -> inGroup(Integer.parseInt(id), key, value));
+                List.of(value.text().split(":", -1)).forEach(id -> addToGroup(Integer.parseInt(id), key, value));
             });
         }
 
-        private void inGroup(int id, String key, Scalar value) {
+        private void addToGroup(int id, String key, Scalar value) {
             if (voters.isPresent() && id > voters.get()) {
-                refuse(value, key, id + " is not a voter: " + names(voters.get()));
+                reject(value, key, id + " is not a voter: " + describeVoters(voters.get()));
                 return;
             }
             String other = groupOf.putIfAbsent(id, key);
             if (other != null) {
-                refuse(
+                reject(
                         value,
                         key,
                         "voter " + id + " is already in " + other + ": a voter must be in exactly one group");
             }
         }
 
-        private void weight(String key, Field field) {
+        private void checkWeight(String key, Field field) {
             if (!WEIGHT_KEY.matcher(key).matches()) {
-                refuse(field, key, "must have the form weight.N, with the id N of a voter");
+                reject(field, key, "must have the form weight.N, with the id N of a voter");
                 return;
             }
             int id = Integer.parseInt(key.substring(WEIGHT.length() + 1));
             if (voters.isPresent() && id > voters.get()) {
-                refuse(field, key, id + " is not a voter: " + names(voters.get()));
+                reject(field, key, id + " is not a voter: " + describeVoters(voters.get()));
                 return;
             }
             value(field).ifPresent(value -> {
                 if (value.text().matches("[0-9]{1,7}") && Integer.parseInt(value.text()) <= MAX_WEIGHT) {
                     weightOf.put(id, Integer.parseInt(value.text()));
                 } else {
-                    refuse(value, key, "must be a whole number from 0 to " + MAX_WEIGHT);
+                    reject(value, key, "must be a whole number from 0 to " + MAX_WEIGHT);
                 }
             });
         }
 
-        private static String names(int voters) {
+        private static String describeVoters(int voters) {
             return voters == 1 ? "the only voter is 1" : "the voters are 1 to " + voters;
         }
 
-        /** The value; empty if it is missing or invalid in a way that other rules report. */
+        /** Returns the value; empty if it is missing, or invalid in a way that other rules report. */
         private Optional<Scalar> value(Field field) {
             Optional<Scalar> value = Optional.of(field.value())
                     .filter(Scalar.class::isInstance)
@@ -145,17 +145,17 @@ public final class VoteCountingRule implements SpecRule {
             return value;
         }
 
-        private void refuse(Field field, String key, String message) {
+        private void reject(Field field, String key, String message) {
             complete = false;
             findings.violation(field.key(), path(key), message);
         }
 
-        private void refuse(Scalar value, String key, String message) {
+        private void reject(Scalar value, String key, String message) {
             complete = false;
             findings.violation(value.location(), path(key), message);
         }
 
-        private void everyVoterInAGroup(Field first) {
+        private void checkEveryVoterHasGroup(Field first) {
             List<String> missing = IntStream.rangeClosed(1, voters.orElseThrow())
                     .filter(id -> !groupOf.containsKey(id))
                     .mapToObj(String::valueOf)
@@ -169,7 +169,7 @@ public final class VoteCountingRule implements SpecRule {
             }
         }
 
-        private void someWeight(Map<String, Field> weights) {
+        private void checkNotAllWeightsZero(Map<String, Field> weights) {
             if (groupOf.keySet().stream().allMatch(id -> weightOf.getOrDefault(id, 1) == 0)) {
                 findings.violation(
                         weights.values().iterator().next().key(),
@@ -178,8 +178,8 @@ public final class VoteCountingRule implements SpecRule {
             }
         }
 
-        /** A server that every quorum needs can never be restarted, so the next change would wait for ever. */
-        private void everyVoterCanBeRestarted(Map<String, Field> groups, Map<String, Field> weights) {
+        /** A server that every quorum needs can never be restarted, so the next change would wait forever. */
+        private void checkEveryVoterCanRestart(Map<String, Field> groups, Map<String, Field> weights) {
             List<Integer> needed = groupOf.keySet().stream()
                     .filter(voter -> voters.orElseThrow() > 1 && !isQuorumWithout(voter))
                     .sorted()
@@ -199,15 +199,16 @@ public final class VoteCountingRule implements SpecRule {
 
         /** Whether more than half of the groups keep more than half of their weight. */
         private boolean isQuorumWithout(int absent) {
-            Map<String, Integer> whole = new LinkedHashMap<>();
-            groupOf.forEach((voter, group) -> whole.merge(group, weightOf.getOrDefault(voter, 1), Integer::sum));
-            Map<String, Integer> present = new LinkedHashMap<>(whole);
-            present.merge(groupOf.get(absent), -weightOf.getOrDefault(absent, 1), Integer::sum);
-            long counting = whole.values().stream().filter(weight -> weight > 0).count();
-            long won = present.entrySet().stream()
-                    .filter(group -> group.getValue() > whole.get(group.getKey()) / 2)
+            Map<String, Integer> totalWeights = new LinkedHashMap<>();
+            groupOf.forEach((voter, group) -> totalWeights.merge(group, weightOf.getOrDefault(voter, 1), Integer::sum));
+            Map<String, Integer> remainingWeights = new LinkedHashMap<>(totalWeights);
+            remainingWeights.merge(groupOf.get(absent), -weightOf.getOrDefault(absent, 1), Integer::sum);
+            long weightedGroups =
+                    totalWeights.values().stream().filter(weight -> weight > 0).count();
+            long groupsWithMajority = remainingWeights.entrySet().stream()
+                    .filter(group -> group.getValue() > totalWeights.get(group.getKey()) / 2)
                     .count();
-            return won > counting / 2;
+            return groupsWithMajority > weightedGroups / 2;
         }
 
         private static String path(String key) {

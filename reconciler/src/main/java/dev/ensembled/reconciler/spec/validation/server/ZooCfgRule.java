@@ -18,13 +18,13 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The keys and values of {@code config}. Keys that ensembled owns are refused unless they have its value, as are obvious typos;
- * other unknown keys are passed on, because ZooKeeper turns them into system properties.
+ * Validates the keys and values of {@code config}. Obvious typos are rejected, and so are keys that ensembled owns
+ * unless they repeat its value. Other unknown keys are passed on, because ZooKeeper turns them into system properties.
  */
 public final class ZooCfgRule implements SpecRule {
     private static final Pattern KEY = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,127}");
     private static final Pattern UNSAFE = Pattern.compile("[\\p{Cntrl}\\u0085\\u2028\\u2029\\\\]");
-    /** The schema refuses more keys. */
+    /** The schema rejects more keys. */
     private static final int MAX_KEYS = 256;
 
     private static final long DEFAULT_TICK_MILLIS = 2000;
@@ -36,15 +36,15 @@ public final class ZooCfgRule implements SpecRule {
                 spec.mapping("config").filter(mapping -> mapping.fields().size() <= MAX_KEYS);
         config.ifPresent(mapping -> mapping.fields().forEach((key, field) -> {
             if (!OwnedValues.isRepeated(key, spec)) {
-                key(key, field, spec, findings);
-                value(key, field, findings);
+                checkKey(key, field, spec, findings);
+                checkValue(key, field, findings);
             }
         }));
-        config.ifPresent(mapping -> sessionTimeouts(mapping, findings));
-        config.ifPresent(mapping -> initLimit(mapping, findings));
+        config.ifPresent(mapping -> checkSessionTimeouts(mapping, findings));
+        config.ifPresent(mapping -> checkInitLimit(mapping, findings));
     }
 
-    private static void key(String key, Field field, Mapping spec, Findings findings) {
+    private static void checkKey(String key, Field field, Mapping spec, Findings findings) {
         String path = "spec.config." + key;
         Optional<String> owned = OwnedKeys.whyOwned(key);
         if (owned.isPresent()) {
@@ -55,11 +55,11 @@ public final class ZooCfgRule implements SpecRule {
                 || !KEY.matcher(withoutPrefix(key)).matches()) {
             findings.violation(field.key(), path, "must consist of letters, digits, dots, dashes and underscores");
         } else if (key.startsWith(PREFIX)) {
-            findings.violation(field.key(), path, prefixed(withoutPrefix(key), text(field), spec));
+            findings.violation(field.key(), path, prefixedKeyMessage(withoutPrefix(key), text(field), spec));
         } else if (ServerKeys.of(key).isPresent()) {
-            read(ServerKeys.of(key).get(), field, spec, findings);
+            checkKnownKey(ServerKeys.of(key).get(), field, spec, findings);
         } else if (!OwnedKeys.known(key)) {
-            unknown(key, field, spec, findings);
+            checkUnknownKey(key, field, spec, findings);
         }
     }
 
@@ -71,23 +71,23 @@ public final class ZooCfgRule implements SpecRule {
         return field.value() instanceof Scalar value ? value.text() : "";
     }
 
-    private static String prefixed(String name, String value, Mapping spec) {
+    private static String prefixedKeyMessage(String name, String value, Mapping spec) {
         boolean exact = OwnedKeys.known(name)
                 || ServerKeys.of(name).isPresent()
                 || OwnedKeys.whyOwned(name).isPresent();
-        Optional<String> meant =
-                exact ? Optional.of(name) : Correction.meant(name).or(() -> Correction.meantProperty(name));
-        if (meant.isEmpty() && Intent.of(name).isPresent()) {
+        Optional<String> intendedKey =
+                exact ? Optional.of(name) : Correction.intendedKey(name).or(() -> Correction.intendedProperty(name));
+        if (intendedKey.isEmpty() && Intent.of(name).isPresent()) {
             return Intent.explained("has no effect in zoo.cfg: remove it", name);
         }
-        String key = meant.orElse(name);
+        String key = intendedKey.orElse(name);
         return new Correction(key, value, spec)
                 .advice("must be " + key + ": ZooKeeper adds the prefix " + PREFIX + " itself");
     }
 
-    /** Checks a key that is read by some program: whether the server reads it, by way of zoo.cfg, in this version. */
-    private static void read(ServerKey key, Field field, Mapping spec, Findings findings) {
-        Optional<String> objection =
+    /** Checks that this server version reads a known key from zoo.cfg. */
+    private static void checkKnownKey(ServerKey key, Field field, Mapping spec, Findings findings) {
+        Optional<String> error =
                 switch (key.where()) {
                     case FILE, PROPERTY -> OwnedKeys.tooNew(key, spec);
                     case JVM ->
@@ -95,30 +95,31 @@ public final class ZooCfgRule implements SpecRule {
                                 + new Correction(key.name(), text(field), spec).asOption());
                     case ELSEWHERE -> Optional.of("is read by clients and tools only, not by servers: remove it");
                 };
-        objection.ifPresent(text -> findings.violation(field.key(), "spec.config." + key.name(), text));
+        error.ifPresent(text -> findings.violation(field.key(), "spec.config." + key.name(), text));
     }
 
-    private static void unknown(String key, Field field, Mapping spec, Findings findings) {
+    private static void checkUnknownKey(String key, Field field, Mapping spec, Findings findings) {
         String path = "spec.config." + key;
-        Optional<Correction> correction = Correction.meant(key).map(meant -> new Correction(meant, text(field), spec));
+        Optional<Correction> correction =
+                Correction.intendedKey(key).map(intendedKey -> new Correction(intendedKey, text(field), spec));
         if (correction.isEmpty()) {
-            String note = Correction.meantProperty(key)
-                    .flatMap(meant -> new Correction(meant, text(field), spec).otherAdvice())
+            String note = Correction.intendedProperty(key)
+                    .flatMap(intendedKey -> new Correction(intendedKey, text(field), spec).otherAdvice())
                     .orElse("passed on as the system property " + PREFIX + key);
             findings.note(field.key(), path, Intent.explained("unknown to ZooKeeper: " + note, key));
             return;
         }
-        String meant = correction.get().key();
+        String intendedKey = correction.get().key();
         findings.violation(
                 field.key(),
                 path,
                 ServerKeys.ofHeading(key).isPresent()
                         ? "is a heading in the guide of ZooKeeper, not a key: "
-                                + correction.get().advice("use " + meant)
-                        : "unknown key: " + correction.get().advice("did you mean " + meant + "?"));
+                                + correction.get().advice("use " + intendedKey)
+                        : "unknown key: " + correction.get().advice("did you mean " + intendedKey + "?"));
     }
 
-    private static void value(String key, Field field, Findings findings) {
+    private static void checkValue(String key, Field field, Findings findings) {
         String path = "spec.config." + key;
         if (!(field.value() instanceof Scalar value)) {
             return;
@@ -140,19 +141,22 @@ public final class ZooCfgRule implements SpecRule {
                     "YAML parsers disagree on the value of " + text
                             + Scalars.hint(value, KeyValues.kind(key).scalar()));
         } else {
-            KeyValues.objection(key, text).ifPresent(why -> findings.violation(value.location(), path, why));
+            KeyValues.findError(key, text).ifPresent(why -> findings.violation(value.location(), path, why));
             KeyValues.warning(key, text).ifPresent(risk -> findings.note(value.location(), path, risk));
         }
     }
 
-    /** A follower gives up on a new leader that is slow to open its port, and the leader then waits for it until this limit. */
-    private static void initLimit(Mapping config, Findings findings) {
+    /**
+     * Warns about a long initLimit. A follower gives up on a new leader that is slow to open its port, and the leader
+     * then waits for that follower until the limit expires.
+     */
+    private static void checkInitLimit(Mapping config, Findings findings) {
         long tick = config.scalar("tickTime")
-                .filter(value -> KeyValues.objection("tickTime", value.text()).isEmpty())
+                .filter(value -> KeyValues.findError("tickTime", value.text()).isEmpty())
                 .map(value -> Long.parseLong(value.text()))
                 .orElse(DEFAULT_TICK_MILLIS);
         config.scalar("initLimit")
-                .filter(value -> KeyValues.objection("initLimit", value.text()).isEmpty())
+                .filter(value -> KeyValues.findError("initLimit", value.text()).isEmpty())
                 .ifPresent(value -> {
                     Duration limit = Duration.ofMillis(tick * Long.parseLong(value.text()));
                     if (limit.compareTo(LONG_INIT_LIMIT) > 0) {
@@ -165,14 +169,14 @@ public final class ZooCfgRule implements SpecRule {
                 });
     }
 
-    private static void sessionTimeouts(Mapping config, Findings findings) {
-        Optional<BigInteger> least = config.scalar("minSessionTimeout").flatMap(Scalars::integer);
-        Optional<BigInteger> most = config.scalar("maxSessionTimeout").flatMap(Scalars::integer);
-        if (least.isPresent() && most.isPresent() && least.get().compareTo(most.get()) > 0) {
+    private static void checkSessionTimeouts(Mapping config, Findings findings) {
+        Optional<BigInteger> min = config.scalar("minSessionTimeout").flatMap(Scalars::integer);
+        Optional<BigInteger> max = config.scalar("maxSessionTimeout").flatMap(Scalars::integer);
+        if (min.isPresent() && max.isPresent() && min.get().compareTo(max.get()) > 0) {
             findings.violation(
                     config.scalar("minSessionTimeout").orElseThrow().location(),
                     "spec.config.minSessionTimeout",
-                    "must not be greater than maxSessionTimeout (" + most.get() + ")");
+                    "must not be greater than maxSessionTimeout (" + max.get() + ")");
         }
     }
 }

@@ -104,11 +104,11 @@ class CorrectionTest {
         int followed = 0;
         for (String[] words : javaOptions()) {
             String form = words[0].equals("switch") ? "-XX:+%s" : "-XX:%s=1";
-            Matcher meant = MEANT.matcher(
+            Matcher intendedKey = MEANT.matcher(
                     rejections("3.9.5", option(form.formatted(typo(words[1])))).toString());
-            if (meant.find()) {
+            if (intendedKey.find()) {
                 followed++;
-                rejected.addAll(rejections("3.9.5", option(form.formatted(meant.group(1)))));
+                rejected.addAll(rejections("3.9.5", option(form.formatted(intendedKey.group(1)))));
             }
             String otherForm = words[0].equals("switch") ? "-XX:%s=1" : "-XX:+%s";
             if (rejections("3.9.5", option(otherForm.formatted(words[1])))
