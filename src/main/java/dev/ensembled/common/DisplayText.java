@@ -1,26 +1,26 @@
 package dev.ensembled.common;
 
-/** Makes text fit for logs and pages: one line of limited length, without secrets or control characters. */
+/** Sanitizes text for logs and the web UI: one line of limited length, without secrets or control characters. */
 public final class DisplayText {
-    private static final int LONGEST = 300;
-    private static final int LONGEST_SENTENCES = 1_500;
+    private static final int MAX_LINE_LENGTH = 300;
+    private static final int MAX_MESSAGE_LENGTH = 1_500;
 
     private DisplayText() {}
 
-    /** Returns text from outside, such as the message of a library or of a server. */
+    /** Sanitizes external text, such as a message from a library or a server. */
     public static String oneLine(String text) {
-        return shortened(text, LONGEST);
+        return sanitize(text, MAX_LINE_LENGTH);
     }
 
-    /** Returns a message of ensembled, which is longer and may contain text from outside. */
+    /** Sanitizes one of ensembled's own messages, which may be longer and may quote external text. */
     public static String sentences(String text) {
-        return shortened(text, LONGEST_SENTENCES);
+        return sanitize(text, MAX_MESSAGE_LENGTH);
     }
 
-    private static String shortened(String text, int longest) {
+    private static String sanitize(String text, int maxLength) {
         String clean = Redaction.text(text)
                 .replaceAll("[\\p{Cntrl}\\p{Cf}\\u2028\\u2029]+", " ")
                 .strip();
-        return clean.length() <= longest ? clean : clean.substring(0, longest) + "…";
+        return clean.length() <= maxLength ? clean : clean.substring(0, maxLength) + "…";
     }
 }

@@ -3,22 +3,22 @@ package dev.ensembled.common;
 import java.util.Objects;
 
 /**
- * The source could not be read; the accepted specs do not change until it can. The message says what happened, and
- * {@link #toDo()} what a person can do about it. Both pass {@link Redaction}, contain no secret and have one line. The cause
- * does not pass it, and must not be shown.
+ * A failure with advice for the user, such as an unreadable source. The message says what happened, and {@link #toDo()}
+ * says how to fix it. Both are single lines that have passed through {@link Redaction}. The cause is not redacted, and
+ * must not be shown.
  */
 public final class ExplainedException extends Exception {
     private static final long serialVersionUID = 1;
 
     private final String toDo;
 
-    public ExplainedException(String what, String toDo, Throwable cause) {
-        super(DisplayText.sentences(what), cause);
+    public ExplainedException(String problem, String toDo, Throwable cause) {
+        super(DisplayText.sentences(problem), cause);
         this.toDo = DisplayText.sentences(Objects.requireNonNull(toDo, "toDo"));
     }
 
-    public ExplainedException(String what, String toDo) {
-        this(what, toDo, null);
+    public ExplainedException(String problem, String toDo) {
+        this(problem, toDo, null);
     }
 
     public String toDo() {

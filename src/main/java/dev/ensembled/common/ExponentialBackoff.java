@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * Exponential back-off with jitter: the wait doubles with each failure in a row, up to a limit, and varies by 20 percent, so
- * that clients that failed together do not retry together. Thread-safe if the random generator is.
+ * Exponential backoff with jitter. The delay doubles with each consecutive failure, up to a limit. It varies by 20
+ * percent, so that clients that failed together do not retry together. Thread-safe if the random generator is.
  */
 public final class ExponentialBackoff {
     private static final int MAX_DOUBLINGS = 20;
@@ -16,10 +16,10 @@ public final class ExponentialBackoff {
     private final RandomGenerator random;
 
     /**
-     * Creates a back-off.
+     * Creates a backoff.
      *
-     * @param first the wait after the first failure
-     * @param limit the longest wait before jitter
+     * @param first the delay after the first failure
+     * @param limit the maximum delay before jitter is applied
      */
     public ExponentialBackoff(Duration first, Duration limit, RandomGenerator random) {
         this.first = first;
@@ -27,13 +27,13 @@ public final class ExponentialBackoff {
         this.random = random;
     }
 
-    /** Returns the wait after a number of failures in a row, which is at least 1. */
+    /** Returns the delay after the given number of consecutive failures, which must be at least 1. */
     public Duration after(int failures) {
         Duration doubled = first.multipliedBy(1L << Math.min(failures - 1, MAX_DOUBLINGS));
         return jittered(doubled.compareTo(limit) < 0 ? doubled : limit, random);
     }
 
-    /** Returns a duration that differs from the given one by at most 20 percent. */
+    /** Varies a duration randomly by up to 20 percent. */
     public static Duration jittered(Duration mean, RandomGenerator random) {
         return Duration.ofMillis(Math.round(mean.toMillis() * random.nextDouble(1 - JITTER, 1 + JITTER)));
     }

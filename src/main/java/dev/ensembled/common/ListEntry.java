@@ -16,15 +16,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * One entry of a list in a mounted file: its fields by their types. A field of another type is an error that names its line. The
- * values of fields are not part of messages, since a URL may contain a secret.
+ * One entry of a {@link ListFile}, with typed access to its fields. A value of the wrong type causes an error that
+ * names its line. Such errors omit the value, because a URL may contain a secret.
  *
- * @param file for messages
+ * @param file the containing file, for error messages
  */
 public record ListEntry(ListFile file, Mapping fields) {
     private static final Set<String> TRUE = Set.of("true", "yes", "on");
 
-    /** The file is invalid at the place that the message names. */
+    /** The file is invalid. The message gives the location. */
     public static final class InvalidException extends IllegalArgumentException {
         private static final long serialVersionUID = 1;
 
@@ -43,7 +43,7 @@ public record ListEntry(ListFile file, Mapping fields) {
         });
     }
 
-    /** Returns the field {@code name}: a DNS label, since it may become a part of a path. */
+    /** Returns the {@code name} field. It must be a DNS label, because it may become part of a path. */
     public String name() {
         String name =
                 text("name").orElseThrow(() -> invalid("name", "name is not set; expected a name, such as \"team-a\""));
@@ -58,7 +58,7 @@ public record ListEntry(ListFile file, Mapping fields) {
     }
 
     public Optional<String> text(String field) {
-        return set(field).map(node -> {
+        return nonNull(field).map(node -> {
             if (node instanceof Scalar scalar && scalar.kind() == ScalarKind.STRING) {
                 return scalar.text();
             }
@@ -67,9 +67,9 @@ public record ListEntry(ListFile file, Mapping fields) {
         });
     }
 
-    /** Returns the fields of a mapping within the entry. */
+    /** Returns a nested mapping. */
     public Optional<ListEntry> mapping(String field) {
-        return set(field).map(node -> {
+        return nonNull(field).map(node -> {
             if (node instanceof Mapping mapping) {
                 return new ListEntry(file, mapping);
             }
@@ -77,14 +77,14 @@ public record ListEntry(ListFile file, Mapping fields) {
         });
     }
 
-    /** Returns a boolean that is false if it is absent. */
+    /** Returns a boolean field that defaults to false. */
     public boolean flag(String field) {
         return optionalFlag(field).orElse(false);
     }
 
-    /** Returns a boolean in any spelling of YAML 1.1, as Helm reads the same text in its values. */
+    /** Returns a boolean field. Accepts every YAML 1.1 spelling, as Helm does in its values. */
     public Optional<Boolean> optionalFlag(String field) {
-        return set(field).map(node -> {
+        return nonNull(field).map(node -> {
             if (node instanceof Scalar scalar && scalar.kind() == ScalarKind.BOOLEAN) {
                 return TRUE.contains(scalar.text().toLowerCase(Locale.ROOT));
             }
@@ -93,19 +93,19 @@ public record ListEntry(ListFile file, Mapping fields) {
         });
     }
 
-    public Duration duration(String field, Duration otherwise) {
+    public Duration duration(String field, Duration defaultValue) {
         return text(field)
                 .map(text -> DurationText.parse(text)
                         .orElseThrow(() -> invalid(
                                 field,
                                 field + " is \"" + SafeText.of(text) + "\"; expected a duration such as 30s or 5m")))
-                .orElse(otherwise);
+                .orElse(defaultValue);
     }
 
     /** Returns the strings of a list; empty if the field is absent. */
     public Set<String> texts(String field) {
         Set<String> texts = new TreeSet<>();
-        set(field).ifPresent(node -> {
+        nonNull(field).ifPresent(node -> {
             if (!(node instanceof Sequence list) || list.items().isEmpty()) {
                 throw invalid(
                         node.location(),
@@ -121,7 +121,7 @@ public record ListEntry(ListFile file, Mapping fields) {
         return texts;
     }
 
-    private Optional<YamlNode> set(String field) {
+    private Optional<YamlNode> nonNull(String field) {
         return fields.find(field).filter(node -> !(node instanceof Scalar scalar && scalar.kind() == ScalarKind.NULL));
     }
 
@@ -129,11 +129,13 @@ public record ListEntry(ListFile file, Mapping fields) {
         return fields.find(field).map(YamlNode::location).orElse(fields.location());
     }
 
-    /** The error of a field. */
+    /** Creates an error at the location of a field. */
     public InvalidException invalid(String field, String problem) {
-        Optional<String> unseen = fields.scalar(field).flatMap(value -> Characters.invisibleIn(value.text()));
+        Optional<String> invisibleCharacter =
+                fields.scalar(field).flatMap(value -> Characters.invisibleIn(value.text()));
         return invalid(
-                location(field), problem + unseen.map(cause -> "; " + cause).orElse(""));
+                location(field),
+                problem + invisibleCharacter.map(cause -> "; " + cause).orElse(""));
     }
 
     private InvalidException invalid(Location at, String problem) {

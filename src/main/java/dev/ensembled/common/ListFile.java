@@ -16,20 +16,21 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * A mounted file with a list of settings in YAML, which is read strictly and within limits.
+ * A mounted file with a YAML list of settings, read with strict validation and size limits.
  *
  * @param setting the environment variable that names the file, for messages
- * @param what the entries, in the plural, for messages
- * @param fields the fields that each entry must have, for messages
- * @param most the number of entries that are allowed
+ * @param what a plural noun for the entries, for messages
+ * @param fields the required fields of an entry, for messages
+ * @param maxEntries the maximum number of entries
  */
-public record ListFile(Path path, String setting, String what, String fields, int most) {
+public record ListFile(Path path, String setting, String what, String fields, int maxEntries) {
     private static final Pattern NAME = Pattern.compile("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?");
 
     /**
-     * Returns the entries, in the order of the file.
+     * Returns the entries in file order.
      *
-     * @throws IllegalArgumentException if the file cannot be read or is invalid; the message says where, and what is expected
+     * @throws IllegalArgumentException if the file is unreadable or invalid; the message gives the location and what
+     *     was expected
      */
     public List<ListEntry> entries() {
         List<YamlDocument> documents = YamlText.read(text());
@@ -44,8 +45,8 @@ public record ListFile(Path path, String setting, String what, String fields, in
         if (!(document.root().orElse(null) instanceof Sequence list)) {
             throw invalid("no list; expected a list of " + what + ", each with " + fields);
         }
-        if (list.items().size() > most) {
-            throw invalid(list.items().size() + " " + what + "; expected at most " + most);
+        if (list.items().size() > maxEntries) {
+            throw invalid(list.items().size() + " " + what + "; expected at most " + maxEntries);
         }
         return list.items().stream()
                 .map(item -> {

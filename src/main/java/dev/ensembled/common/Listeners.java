@@ -16,31 +16,37 @@ import java.util.function.Consumer;
 import org.jboss.logging.Logger;
 
 /**
- * Tells news to listeners, on threads of its own: whoever has news does not wait for a listener, unless very much is waiting
- * already. Every listener gets all news in their order, and each of them after the listeners that were added before it. One that throws an exception or hangs keeps no
- * other listener from anything; only the others do not wait for it any more. Thread-safe.
+ * Delivers events to listeners on background threads. The publisher blocks only if the queue is full. Each listener
+ * receives all events in order, and each event reaches the listeners in the order in which they were added. A listener
+ * that throws or hangs does not block the others: after a timeout, delivery stops waiting for it. Thread-safe.
  *
- * @param <L> has a method for each kind of news
+ * @param <L> the listener type, with a method for each kind of event
  */
 public final class Listeners<L> implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(Listeners.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(3);
 
-    /** A listener that hangs misses what comes after these. */
-    private static final int MOST_WAITING = 1_000;
+    /** A hung listener misses the events that do not fit into its queue. */
+    private static final int QUEUE_CAPACITY = 1_000;
 
-    private final List<Listener> all = new CopyOnWriteArrayList<>();
-    private final Duration patience;
-    private final ExecutorService order = new ThreadPoolExecutor(
-            1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MOST_WAITING), Listeners::thread, Listeners::awaitRoom);
+    private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+    private final Duration timeout;
+    private final ExecutorService dispatcher = new ThreadPoolExecutor(
+            1,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(QUEUE_CAPACITY),
+            Listeners::thread,
+            Listeners::awaitRoom);
 
     public Listeners() {
-        this(PATIENCE);
+        this(DEFAULT_TIMEOUT);
     }
 
-    /** Creates listeners that wait for one another for at most this time. */
-    Listeners(Duration patience) {
-        this.patience = patience;
+    /** Creates listeners that wait at most this long for each other. */
+    Listeners(Duration timeout) {
+        this.timeout = timeout;
     }
 
     private static Thread thread(Runnable work) {
@@ -49,67 +55,67 @@ public final class Listeners<L> implements AutoCloseable {
         return thread;
     }
 
-    /** If nothing gets through, whoever has news must stand still as well, so that the daemon is found to be wedged. */
-    private static void awaitRoom(Runnable work, ThreadPoolExecutor busy) {
-        if (busy.isShutdown()) {
+    /** Blocks the publisher while the queue is full, so that stuck delivery is detected as a wedged daemon. */
+    private static void awaitRoom(Runnable work, ThreadPoolExecutor executor) {
+        if (executor.isShutdown()) {
             throw new RejectedExecutionException();
         }
         try {
-            busy.getQueue().put(work);
+            executor.getQueue().put(work);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** Adds a listener, which gets all news from now on. */
+    /** Adds a listener, which receives all subsequent events. */
     public void add(L listener) {
-        all.add(new Listener(listener));
+        listeners.add(new Listener(listener));
     }
 
     /**
-     * Calls each listener soon, and returns at once. After {@link #close}, nobody is called.
+     * Queues an event for all listeners. Events are dropped after {@link #close}.
      *
-     * @param ensemble which the news is about; the log names it if a listener fails
+     * @param ensemble the subject of the event, which is logged if a listener fails
      */
-    public void tell(Object ensemble, Consumer<? super L> news) {
+    public void tell(Object ensemble, Consumer<? super L> event) {
         try {
-            order.execute(() -> all.forEach(listener -> listener.hear(ensemble, news)));
+            dispatcher.execute(() -> listeners.forEach(listener -> listener.deliver(ensemble, event)));
         } catch (RejectedExecutionException e) {
             LogEntry.of("the daemon ends, listeners get no news").debug(LOG);
         }
     }
 
-    /** Waits a moment until the listeners have the news that they were told before. */
+    /** Waits briefly for the queued events to be delivered, then stops the threads. */
     @Override
     public void close() {
-        order.shutdown();
+        dispatcher.shutdown();
         try {
-            if (!order.awaitTermination(patience.toMillis(), TimeUnit.MILLISECONDS)) {
-                order.shutdownNow();
+            if (!dispatcher.awaitTermination(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+                dispatcher.shutdownNow();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        all.forEach(listener -> listener.thread.shutdownNow());
+        listeners.forEach(listener -> listener.thread.shutdownNow());
     }
 
     private final class Listener {
         private final L listener;
         private final ExecutorService thread = new ThreadPoolExecutor(
-                1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MOST_WAITING), Listeners::thread);
-        private Future<?> last = CompletableFuture.completedFuture(null);
+                1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(QUEUE_CAPACITY), Listeners::thread);
+        private Future<?> lastDelivery = CompletableFuture.completedFuture(null);
 
         Listener(L listener) {
             this.listener = listener;
         }
 
-        /** Waits until the listener has the news, unless it hangs. */
-        void hear(Object ensemble, Consumer<? super L> news) {
-            boolean hangs = !last.isDone();
+        /** Delivers an event and waits for the listener, unless it is still busy with the previous event. */
+        void deliver(Object ensemble, Consumer<? super L> event) {
+            boolean hung = !lastDelivery.isDone();
             try {
-                last = thread.submit(() -> news.accept(listener));
-                if (!hangs) {
-                    last.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+                lastDelivery = thread.submit(() -> event.accept(listener));
+                if (!hung) {
+                    lastDelivery.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
                 }
             } catch (RejectedExecutionException e) {
                 problem("a listener hangs, and misses news", ensemble).debug(LOG);

@@ -10,10 +10,10 @@ import org.jboss.logging.Logger;
 import org.jboss.logging.Logger.Level;
 
 /**
- * One line of the log: a constant message, by which it is found, and keys with values, in the order of {@link LogKey}. A value
- * with other characters than those of a word is in quotes, with a backslash before quotes and backslashes. Immutable.
+ * One log line: a constant, searchable message, followed by key-value pairs in the order of {@link LogKey}. Values with
+ * spaces or special characters are quoted, and their quotes and backslashes are escaped. Immutable.
  *
- * @param message constant, without values
+ * @param message a constant without values
  */
 public record LogEntry(String message, Map<LogKey, String> values) {
     private static final String FORMAT = "%s";
@@ -29,7 +29,10 @@ public record LogEntry(String message, Map<LogKey, String> values) {
         return new LogEntry(message, Map.of());
     }
 
-    /** This entry with a value; without this key if the value is null, an empty {@link Optional} or an empty text. */
+    /**
+     * Returns a copy with the key set. Removes the key if the value is null, an empty {@link Optional} or an empty
+     * string.
+     */
     public LogEntry with(LogKey key, Object value) {
         Object present = value instanceof Optional<?> optional ? optional.orElse(null) : value;
         EnumMap<LogKey, String> all = new EnumMap<>(LogKey.class);
@@ -42,7 +45,7 @@ public record LogEntry(String message, Map<LogKey, String> values) {
         return new LogEntry(message, all);
     }
 
-    /** This entry with other values, such as values without secrets. */
+    /** Returns a copy with each value transformed, for example to redact secrets. */
     public LogEntry map(UnaryOperator<String> change) {
         return new LogEntry(
                 message,
@@ -50,7 +53,7 @@ public record LogEntry(String message, Map<LogKey, String> values) {
                         .collect(Collectors.toMap(Map.Entry::getKey, entry -> change.apply(entry.getValue()))));
     }
 
-    /** The values by the keys as they are written. */
+    /** The values by key name. */
     public Map<String, String> fields() {
         return values.entrySet().stream()
                 .collect(Collectors.toMap(entry -> entry.getKey().toString(), Map.Entry::getValue));
@@ -73,15 +76,15 @@ public record LogEntry(String message, Map<LogKey, String> values) {
     }
 
     /**
-     * Logs at a level that depends on the case.
+     * Logs at the given level.
      *
-     * @param thrown logged with its stack trace; null for none
+     * @param thrown logged with its stack trace; may be null
      */
     public void log(Logger logger, Level level, Throwable thrown) {
         logger.logf(level, thrown, FORMAT, this);
     }
 
-    /** The line: the message, then each key with its value. */
+    /** Formats the line: the message, then each key with its value. */
     @Override
     public String toString() {
         return values.entrySet().stream()
@@ -90,7 +93,7 @@ public record LogEntry(String message, Map<LogKey, String> values) {
     }
 
     private static String quoted(String value) {
-        boolean word = value.chars().noneMatch(one -> one <= ' ' || one == '"' || one == '=' || one == '\\');
+        boolean word = value.chars().noneMatch(c -> c <= ' ' || c == '"' || c == '=' || c == '\\');
         return word ? value : '"' + value.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
     }
 }

@@ -3,8 +3,8 @@ package dev.ensembled.common;
 import java.util.Locale;
 
 /**
- * The keys of the log, as docs/log.md explains them. A key has the same meaning in each line. {@link #ENSEMBLE} and
- * {@link #COMMIT} relate the lines of one rollout to each other.
+ * The structured log keys, which docs/log.md documents. A key has the same meaning in every line. {@link #ENSEMBLE} and
+ * {@link #COMMIT} correlate the lines of one rollout.
  */
 public enum LogKey {
     /** The ensemble, as namespace/name. */
@@ -15,7 +15,7 @@ public enum LogKey {
     SOURCE,
     /** The kind of a step in one word. */
     STEP,
-    /** What is done or changed, for people. */
+    /** A description of what is done or changed. */
     WHAT,
     /** The id of a member. */
     MEMBER,
@@ -25,17 +25,17 @@ public enum LogKey {
     OUTCOME,
     /** The name of a gate. */
     GATE,
-    /** The name of the gate that was closed before. */
+    /** The name of the previously closed gate. */
     BEFORE,
     /** Who opens a gate: servers, controllers or people. */
     OPENS,
-    /** The class of what does not go on: retry, wait or stalled. */
+    /** How progress is blocked: retry, wait or stalled. */
     CLASS,
-    /** Why, for people. */
+    /** A human-readable reason. */
     REASON,
-    /** What a person can do. */
+    /** What the user can do. */
     TODO,
-    /** Where the documentation explains it. */
+    /** A link to the documentation. */
     DOCS,
     /** A duration in milliseconds. */
     MS,
@@ -65,12 +65,12 @@ public enum LogKey {
     PLACE,
     NUMBER,
     RECEIVER,
-    /** The replica that leads. */
+    /** The daemon's active replica. */
     LEADER,
-    /** The id of the trace of a rollout. */
+    /** The trace id of a rollout. */
     TRACE;
 
-    /** The key as it is written, in camelCase. */
+    /** The key's name in the log, in camelCase. */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder();

@@ -9,23 +9,22 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * A file that is mounted from a Secret, now or later: it is looked for at each fetch, and an absent file is a state, not an
+ * A file that is mounted from a Secret. The file may appear later, so it is read on each use, and its absence is not an
  * error.
  *
- * @param what the kind of its content, for messages
+ * @param what a description of the content, for messages
  */
 public record MountedFile(String what, Path path) {
-    private static final int LARGEST = 64 * 1024;
+    private static final int MAX_BYTES = 64 * 1024;
 
     /** The content of the file; empty while the file is absent. */
     public Optional<byte[]> content() throws ExplainedException {
-        // A link without a target is absent too: the mount of a Secret looks like this for a moment while it is
-        // replaced.
+        // A dangling link counts as absent too. A Secret mount briefly looks like this while it is updated.
         if (Files.notExists(path)) {
             return Optional.empty();
         }
         try (InputStream in = Files.newInputStream(path)) {
-            return Optional.of(checked(in.readNBytes(LARGEST + 1)));
+            return Optional.of(checked(in.readNBytes(MAX_BYTES + 1)));
         } catch (AccessDeniedException e) {
             throw failed(
                     "is not readable: permission denied",
@@ -37,8 +36,8 @@ public record MountedFile(String what, Path path) {
     }
 
     private byte[] checked(byte[] content) throws ExplainedException {
-        if (content.length > LARGEST) {
-            throw failed("is larger than " + LARGEST / 1024 + " KiB", "Check what is mounted at this path.", null);
+        if (content.length > MAX_BYTES) {
+            throw failed("is larger than " + MAX_BYTES / 1024 + " KiB", "Check what is mounted at this path.", null);
         }
         if (new String(content, StandardCharsets.UTF_8).isBlank()) {
             throw failed("is empty", "Check the Secret that is mounted at this path.", null);
@@ -46,12 +45,12 @@ public record MountedFile(String what, Path path) {
         return content;
     }
 
-    /** The content as text, without white space at its ends: most such files end with a newline. */
+    /** The content as text, stripped of surrounding whitespace, because most such files end with a newline. */
     public Optional<String> text() throws ExplainedException {
         return content().map(bytes -> new String(bytes, StandardCharsets.UTF_8).strip());
     }
 
-    /** The content of a file without which the fetch cannot continue. */
+    /** Returns the content, or throws if the file is absent. */
     public byte[] required() throws ExplainedException {
         Optional<byte[]> content = content();
         if (content.isEmpty()) {

@@ -3,9 +3,9 @@ package dev.ensembled.common;
 import java.time.Duration;
 
 /**
- * How many requests are served.
+ * A request rate limit.
  *
- * @param burst at once
- * @param interval the time after which one more is served
+ * @param burst how many requests are allowed at once
+ * @param interval the time after which one more request is allowed
  */
 public record Rate(int burst, Duration interval) {}

@@ -10,23 +10,23 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * The single place through which every text from a URL, a Git server, JGit or an exception passes before it reaches the log,
- * the status, health, the page or an event. It removes:
+ * Removes secrets from text. All text from URLs, Git servers, JGit and exceptions passes through this class before it
+ * reaches the log, the status, health checks, the web UI or an event. It removes:
  *
  * <ul>
- *   <li>the secrets that this process has read, in the forms in which a server may send them back;
- *   <li>the user information, query and fragment of every URL, whatever its origin;
- *   <li>the values of parameters that are named like a secret.
+ *   <li>the secrets that this process has read, in the encodings in which a server may echo them;
+ *   <li>the user information, query and fragment of every URL;
+ *   <li>the values of parameters whose names suggest a secret.
  * </ul>
  *
- * <p>The log is formatted outside of the objects of ensembled, so that the known secrets are static. Thread-safe.
+ * <p>The known secrets are static, because log formatting has no access to ensembled's objects. Thread-safe.
  */
 public final class Redaction {
     private static final String MASK = "***";
-    private static final int SHORTEST = 4;
-    private static final int MOST = 64;
-    private static final String ENDS_A_URL = "\"'<>`,;()[]{}|";
-    private static final Pattern LIKE_SCP =
+    private static final int MIN_SECRET_LENGTH = 4;
+    private static final int MAX_SECRETS = 64;
+    private static final String URL_DELIMITERS = "\"'<>`,;()[]{}|";
+    private static final Pattern SCP_CREDENTIALS =
             Pattern.compile("(?<![\\w.+%-])[\\w.+%-]{1,256}:[^\\s@/]{1,256}@(?=[\\w\\[])");
     private static final Pattern PARAMETER =
             Pattern.compile("(?i)((?:token|passw(?:or)?d|passphrase|secret|api[_-]?key)=)[^\\s&\"'),;]+");
@@ -34,7 +34,7 @@ public final class Redaction {
 
     private Redaction() {}
 
-    /** Removes this secret from every text from now on. Only the most recent secrets are kept. */
+    /** Registers a secret for redaction. Only the most recent secrets are kept. */
     public static void learn(String user, String secret) {
         remember(secret);
         remember(URLEncoder.encode(secret, StandardCharsets.UTF_8));
@@ -46,15 +46,15 @@ public final class Redaction {
         return Base64.getEncoder().withoutPadding().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** A shorter text is not a secret, and its removal would make other text unreadable. */
+    /** Ignores very short values, because masking them would make other text unreadable. */
     private static void remember(String secret) {
-        if (secret.length() < SHORTEST) {
+        if (secret.length() < MIN_SECRET_LENGTH) {
             return;
         }
         synchronized (SECRETS) {
             SECRETS.remove(secret);
             SECRETS.addLast(secret);
-            if (SECRETS.size() > MOST) {
+            if (SECRETS.size() > MAX_SECRETS) {
                 SECRETS.removeFirst();
             }
         }
@@ -68,7 +68,7 @@ public final class Redaction {
         }
     }
 
-    /** The text without secrets, which every reader may see; null stays null. */
+    /** Returns the text without secrets; null stays null. */
     public static String text(String text) {
         if (text == null) {
             return null;
@@ -77,12 +77,12 @@ public final class Redaction {
         for (String secret : longestFirst()) {
             result = result.replace(secret, MASK);
         }
-        result = withPlainUrls(result);
-        result = LIKE_SCP.matcher(result).replaceAll("");
+        result = redactUrls(result);
+        result = SCP_CREDENTIALS.matcher(result).replaceAll("");
         return PARAMETER.matcher(result).replaceAll("$1" + MASK);
     }
 
-    private static String withPlainUrls(String text) {
+    private static String redactUrls(String text) {
         StringBuilder result = new StringBuilder();
         int from = 0;
         for (int at = text.indexOf("://"); at >= 0; at = text.indexOf("://", from)) {
@@ -90,7 +90,7 @@ public final class Redaction {
             int end = endOfUrl(text, start);
             boolean file = text.startsWith("file", Math.max(0, at - "file".length()));
             String rest = text.substring(start, end);
-            result.append(text, from, start).append(file ? rest : plain(rest));
+            result.append(text, from, start).append(file ? rest : redactUrl(rest));
             from = end;
         }
         return result.append(text, from, text.length()).toString();
@@ -104,12 +104,15 @@ public final class Redaction {
         return end;
     }
 
-    private static boolean endsUrl(char one) {
-        return Character.isWhitespace(one) || ENDS_A_URL.indexOf(one) >= 0;
+    private static boolean endsUrl(char c) {
+        return Character.isWhitespace(c) || URL_DELIMITERS.indexOf(c) >= 0;
     }
 
-    /** The part after the last @, since a password may contain / ? or # without escapes; then without query and fragment. */
-    private static String plain(String rest) {
+    /**
+     * Drops everything up to the last @, because a password may contain an unescaped / ? or #. Then drops the query and
+     * fragment.
+     */
+    private static String redactUrl(String rest) {
         String address = rest.substring(rest.lastIndexOf('@') + 1);
         int extra = 0;
         while (extra < address.length() && address.charAt(extra) != '?' && address.charAt(extra) != '#') {

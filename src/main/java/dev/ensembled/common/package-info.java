@@ -1,5 +1,5 @@
 /**
- * What several rooms need: lines of the log, text without secrets, mounted files, how often somebody may try, and which
- * person may do what.
+ * Helpers that several packages share: structured logging, redaction, mounted files, backoff, rate limits and
+ * listeners.
  */
 package dev.ensembled.common;

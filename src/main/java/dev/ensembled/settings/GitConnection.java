@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Converts the settings {@code ENSEMBLED_GIT_*} to those of the source {@code default}. */
+/** Builds the source named {@code default} from the {@code ENSEMBLED_GIT_*} settings. */
 final class GitConnection {
     private GitConnection() {}
 
@@ -39,7 +39,7 @@ final class GitConnection {
         });
     }
 
-    /** The directory in which fetched objects of the source are kept, and those of other sources in directories below it. */
+    /** The Git cache directory of the default source. Other sources use subdirectories of it. */
     static Path cache(Settings.Git git) {
         return git.cache().orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir"), "ensembled-git"));
     }

@@ -8,30 +8,30 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 
-/** This installation of the daemon: its name, where it runs, and what it allows ensembles to do. */
+/** Describes this installation of the daemon: its name, its namespace and its policy. */
 public final class Installation {
-    /** Present in every pod that has the token of a service account. */
-    private static final Path NAMESPACE = Path.of("/var/run/secrets/kubernetes.io/serviceaccount/namespace");
+    /** Present in every pod that mounts a service account token. */
+    private static final Path NAMESPACE_FILE = Path.of("/var/run/secrets/kubernetes.io/serviceaccount/namespace");
 
-    private static final String ALONE = "ensembled";
+    private static final String DEFAULT_NAME = "ensembled";
 
     private Installation() {}
 
     /**
-     * Returns the name with which this daemon marks the ensembles that it accepts: the configured one; otherwise the
-     * namespace in which the daemon runs; outside a cluster, a fixed name.
+     * Returns the name with which this daemon marks the ensembles that it accepts. Unless configured, the name is the
+     * daemon's namespace, or a fixed name outside a cluster.
      */
     public static String name(Settings settings) {
         return settings.installation()
                 .map(String::strip)
                 .filter(name -> !name.isEmpty())
                 .or(Installation::namespace)
-                .orElse(ALONE);
+                .orElse(DEFAULT_NAME);
     }
 
     /** Returns the namespace in which the daemon runs; empty outside a cluster. */
     public static Optional<String> namespace() {
-        return namespace(NAMESPACE);
+        return namespace(NAMESPACE_FILE);
     }
 
     private static Optional<String> namespace(Path file) {
@@ -42,14 +42,14 @@ public final class Installation {
         }
     }
 
-    /** Returns where this installation gets ZooKeeper's image. */
+    /** Returns the registry mirror for the ZooKeeper image. */
     public static Mirror mirror(Settings settings) {
         return new Mirror(settings.defaultImageRepository(), settings.defaultPullSecret());
     }
 
     /** Returns what this installation allows ensembles to do. */
     public static Policy policy(Settings settings) {
-        return policy(settings, NAMESPACE);
+        return policy(settings, NAMESPACE_FILE);
     }
 
     static Policy policy(Settings settings, Path ownNamespace) {

@@ -11,20 +11,20 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The four settings of which one says what a source follows. */
+/** Selects the Git reference that a source follows from four mutually exclusive settings. */
 final class ReferenceChoice {
     private static final String DEFAULT_BRANCH = "main";
 
-    private final Map<String, Supplier<Reference>> set = new LinkedHashMap<>();
+    private final Map<String, Supplier<Reference>> configured = new LinkedHashMap<>();
 
     /**
-     * Adds the settings of a source, under the names that they have in its configuration.
+     * Returns the configured reference, or the default branch.
      *
-     * @param value returns the value of one of the settings {@code branch}, {@code tag}, {@code semver} and {@code commit}
-     * @param title returns the name of that setting, for messages
-     * @throws IllegalArgumentException if several are set, or the one that is set is invalid
+     * @param value returns the value of the setting {@code branch}, {@code tag}, {@code semver} or {@code commit}
+     * @param displayName returns the setting's name for error messages
+     * @throws IllegalArgumentException if more than one setting is present, or a value is invalid
      */
-    static Reference of(Function<String, Optional<String>> value, Function<String, String> title) {
+    static Reference of(Function<String, Optional<String>> value, Function<String, String> displayName) {
         ReferenceChoice choice = new ReferenceChoice();
         Map<String, Function<String, Reference>> kinds = new LinkedHashMap<>();
         kinds.put("branch", Branch::new);
@@ -34,17 +34,17 @@ final class ReferenceChoice {
         kinds.forEach((setting, create) -> value.apply(setting)
                 .map(String::strip)
                 .filter(text -> !text.isEmpty())
-                .ifPresent(text -> choice.set.put(title.apply(setting), () -> create.apply(text))));
+                .ifPresent(text -> choice.configured.put(displayName.apply(setting), () -> create.apply(text))));
         return choice.reference();
     }
 
     private Reference reference() {
-        if (set.size() > 1) {
-            throw new IllegalArgumentException(String.join(" and ", set.keySet())
+        if (configured.size() > 1) {
+            throw new IllegalArgumentException(String.join(" and ", configured.keySet())
                     + " are set, but a source follows one reference: leave only one of them set");
         }
-        return set.isEmpty()
+        return configured.isEmpty()
                 ? new Branch(DEFAULT_BRANCH)
-                : set.values().iterator().next().get();
+                : configured.values().iterator().next().get();
     }
 }

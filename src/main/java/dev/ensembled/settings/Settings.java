@@ -26,14 +26,14 @@ public interface Settings {
     @WithDefault("kubernetes")
     Kind platform();
 
-    /** The namespaces whose ensembles this daemon manages; absent for all, except those of Kubernetes and of the daemon. */
+    /** The namespaces that this daemon manages. If absent, all except {@code kube-*} and the daemon's own. */
     Optional<Set<String>> namespaces();
 
-    /** The level of the Pod Security Standards that pods comply with, whatever their spec says. */
+    /** The Pod Security Standards level that every spec must meet. */
     @WithDefault("restricted")
     PodSecurity podSecurity();
 
-    /** Which JVM options a spec may give to the servers. */
+    /** Which JVM options a spec may set. */
     @WithDefault("safe")
     JvmOptions jvmOptions();
 
@@ -41,25 +41,24 @@ public interface Settings {
     @WithDefault("cluster")
     Exposure exposure();
 
-    /** Names of the service accounts whose tokens pods may have; absent for none, {@code *} for any. */
+    /** The service accounts whose tokens pods may mount; absent for none, {@code *} for any. */
     Optional<Set<String>> serviceAccounts();
 
     /** Names of the Secrets that pods may read; absent for none, {@code *} for any. */
     Optional<Set<String>> secrets();
 
-    /** The namespace for documents in Git that do not name one. */
+    /** The namespace for documents in Git that omit it. */
     @WithDefault("default")
     String defaultNamespace();
 
-    /** The repository of the servers' image, for specs that name no image; absent for Docker Hub. */
+    /** The image repository for specs without an image; absent for Docker Hub. */
     Optional<String> defaultImageRepository();
 
     /** A pull secret for the pods of every ensemble, in the ensemble's namespace; absent for none. */
     Optional<String> defaultPullSecret();
 
     /**
-     * A name that no other daemon on the same cluster has, and that stays the same across restarts. If absent: the
-     * namespace in which the daemon runs.
+     * A name that is unique among the cluster's daemons and stable across restarts. Defaults to the daemon's namespace.
      */
     Optional<String> installation();
 
@@ -67,15 +66,18 @@ public interface Settings {
     @WithDefault("8")
     int workers();
 
-    /** How often a settled ensemble is reconciled when no change of it is reported. */
+    /** How often a settled ensemble is reconciled in the absence of change events. */
     @WithDefault("15s")
     Duration resync();
 
-    /** The time in one cycle after which a worker counts as wedged; well above the sum of the deadlines in a cycle. */
+    /** How long a cycle may take before its worker counts as wedged. Well above the sum of a cycle's timeouts. */
     @WithDefault("3m")
     Duration wedgedAfter();
 
-    /** The directory of the project, with its sample repository; set by the launcher. Read before this mapping exists. */
+    /**
+     * The project directory, which contains the sample repository. Set by the launcher, and read before this mapping
+     * exists.
+     */
     Optional<Path> home();
 
     /** Whether standard output is a terminal on which lines can be redrawn; set by the launcher. */
@@ -87,10 +89,10 @@ public interface Settings {
     /** A YAML file with more sources; absent for none. */
     Optional<Path> sources();
 
-    /** A YAML file with the receivers of notifications; absent for none. */
+    /** A YAML file with the notification receivers; absent for none. */
     Optional<Path> notifications();
 
-    /** A YAML file with the destinations of backups; absent for none but the one that a laptop has anyway. */
+    /** A YAML file with the backup destinations. If absent, only local mode has a destination, which is built in. */
     Optional<Path> backups();
 
     Lease lease();
@@ -107,24 +109,24 @@ public interface Settings {
 
     Webhook webhook();
 
-    /** The repository from which ensembles come: the source {@code default}. */
+    /** The Git repository of the source named {@code default}. */
     interface Git {
-        /** The repository; if absent, there is no Git source, and other clients write the resources. */
+        /** The repository's URL. If absent, this source does not exist, and other clients may write the resources. */
         Optional<String> uri();
 
-        /** The branch to follow; {@code main} if no other reference is set. At most one of the four may be set. */
+        /** The branch to follow; {@code main} by default. At most one of branch, tag, semver and commit may be set. */
         Optional<String> branch();
 
         /** The tag to follow. */
         Optional<String> tag();
 
-        /** The range of versions of which the tag with the highest one is followed. */
+        /** A version range. The source follows the highest tag in the range. */
         Optional<String> semver();
 
         /** The full id of the commit to apply. */
         Optional<String> commit();
 
-        /** Whether the history may be rewritten, or a version go backwards. */
+        /** Whether to accept rewritten history, or a lower version than before. */
         @WithDefault("false")
         boolean allowRewrite();
 
@@ -143,7 +145,7 @@ public interface Settings {
         @WithDefault("/etc/ensembled/git")
         Path credentials();
 
-        /** Which signature a commit, or its tag, must have before anything of it is read. */
+        /** Whether the commit or its tag must be signed before any content is read. */
         @WithDefault("none")
         SignaturePolicy.Required verify();
 
@@ -151,103 +153,111 @@ public interface Settings {
         @WithDefault("/etc/ensembled/signers")
         Path signers();
 
-        /** The directory in which fetched objects are kept. */
+        /** The cache directory for fetched objects. */
         Optional<Path> cache();
 
         Forge forge();
     }
 
-    /** The forge on which changes of the repository are reviewed. */
+    /** The Git provider that hosts the repository's pull requests. */
     interface Forge {
-        /** The kind; absent if nothing is reported to a forge. */
+        /** The provider's type; if absent, nothing is reported to a provider. */
         Optional<ForgeSettings.Type> type();
 
-        /** The address of the API; if absent, the usual address at the host of the repository. */
+        /** The API's URL; if absent, the provider's usual URL on the repository's host. */
         Optional<String> api();
 
-        /** The path of the repository on the forge; if absent, the path of the repository's URL. */
+        /** The repository's path at the provider; if absent, the path in the repository's URL. */
         Optional<String> repository();
 
-        /** A directory with token and, for a certificate authority of its own, ca.crt; read for each request. */
+        /** A directory with token and, for a private CA, ca.crt; read for each request. */
         @WithDefault("/etc/ensembled/forge")
         Path credentials();
 
-        /** Whether pull requests from other repositories are planned. */
+        /** Whether pull requests from forks are planned. */
         @WithDefault("false")
         boolean forks();
 
-        /** The first part of the names of statuses, before {@code /plan} and {@code /rollout}. */
+        /** The prefix of the commit status names, before {@code /plan} and {@code /rollout}. */
         @WithDefault("ensembled")
         String context();
     }
 
-    /** The lease by which replicas choose a leader, on Kubernetes. */
+    /** The Lease for leader election among the daemon's replicas on Kubernetes. */
     interface Lease {
-        /** The name of the Lease object in the namespace of the daemon; absent if there is one replica only. */
+        /** The name of the Lease in the daemon's namespace; absent if there is only one replica. */
         Optional<String> name();
 
         /**
-         * A name of this replica that another process has only when this process has certainly ended: the name and the UID of
-         * the pod. Generated if absent.
+         * This replica's identity, normally the pod's name and UID. A different process may reuse it only after this
+         * process has certainly exited. Generated if absent.
          */
         Optional<String> identity();
     }
 
     /** Settings of the local platform. */
     interface Local {
-        /** The directory in which the local platform keeps everything. */
+        /** The state directory of the local platform. */
         @WithDefault(".ensembled")
         Path dir();
     }
 
-    /** The form of the log. */
+    /** The log format. */
     interface Log {
         /** Whether each line is a JSON object, rather than text with keys and values. */
         @WithDefault("false")
         boolean json();
     }
 
-    /** The metrics for Prometheus. */
+    /** The Prometheus metrics endpoint. */
     interface Metrics {
-        /** Whether other machines may read them; if not, only this machine (this pod) may, unless the page is open too. */
+        /**
+         * Whether remote clients may read the metrics. If not, only this machine or pod may, unless the web UI is
+         * exposed.
+         */
         @WithDefault("false")
         boolean network();
     }
 
-    /** Who may read the status page, the API and the health endpoints. */
+    /** Access to the web UI, the API and the health endpoints. */
     interface Web {
         /**
-         * Whether other machines may read everything; if not, they get only the probe results, and this machine (this pod)
-         * gets everything.
+         * Whether remote clients may read everything. If not, they get only the probe results, and full access is
+         * limited to this machine or pod.
          */
         @WithDefault("false")
         boolean network();
 
-        /** Host names under which the page may be requested, besides localhost and addresses; other names are refused. */
+        /**
+         * The host names at which the web UI is served, in addition to localhost and IP addresses. Other names are
+         * rejected.
+         */
         Optional<Set<String>> hosts();
     }
 
-    /** The login at the page by OpenID Connect. The extension of Quarkus reads the same settings. */
+    /** OpenID Connect login for the web UI. The Quarkus OIDC extension reads the same settings. */
     interface Oidc {
         @WithDefault("false")
         boolean enabled();
 
-        /** The address of the provider, as it is in the tokens. */
+        /** The provider's issuer URL, as it appears in tokens. */
         Optional<String> issuer();
 
-        /** The client for which the API server accepts the tokens. */
+        /** The client ID for which the API server accepts tokens. */
         Optional<String> clientId();
 
         /** Absent for a public client. */
         Optional<String> clientSecret();
 
-        /** What the API server reads from the tokens besides {@code openid}, such as {@code email} or {@code groups}. */
+        /**
+         * The scopes that the API server needs in addition to {@code openid}, such as {@code email} or {@code groups}.
+         */
         Optional<Set<String>> scopes();
     }
 
-    /** Where forges report pushes. */
+    /** The endpoint for push webhooks from Git providers. */
     interface Webhook {
-        /** The port for webhooks; absent for none, since requests from outside need a decision of the installation. */
+        /** The webhook port. Absent by default, because accepting external requests must be an explicit choice. */
         OptionalInt port();
     }
 }

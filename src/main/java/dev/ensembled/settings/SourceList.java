@@ -13,11 +13,11 @@ public final class SourceList {
     private SourceList() {}
 
     /**
-     * Returns the settings of all sources, the one of the environment first.
+     * Returns the settings of all sources, starting with the source that the environment defines.
      *
      * @return empty if no source is configured
-     * @throws IllegalArgumentException if a setting is invalid, or two sources have the same name, or the same repository,
-     *     path and reference
+     * @throws IllegalArgumentException if a setting is invalid, or two sources have the same name, or the same
+     *     repository, path and reference
      */
     public static List<SourceSettings> of(Settings settings) {
         List<SourceSettings> sources = new ArrayList<>();
@@ -25,7 +25,7 @@ public final class SourceList {
         boolean fromEnvironment = !sources.isEmpty();
         file(settings)
                 .ifPresent(file -> sources.addAll(new SourcesFile(file, GitConnection.cache(settings.git())).read()));
-        requireDifferent(sources, fromEnvironment);
+        requireDistinct(sources, fromEnvironment);
         return List.copyOf(sources);
     }
 
@@ -38,7 +38,7 @@ public final class SourceList {
         return settings.sources().filter(file -> !file.toString().isBlank());
     }
 
-    private static void requireDifferent(List<SourceSettings> sources, boolean fromEnvironment) {
+    private static void requireDistinct(List<SourceSettings> sources, boolean fromEnvironment) {
         Map<String, String> byStatus = new HashMap<>();
         Map<String, String> byOrigin = new HashMap<>();
         Map<String, SourceSettings> byName = new HashMap<>();

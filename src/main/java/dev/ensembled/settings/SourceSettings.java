@@ -11,13 +11,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The settings of one source, however it is configured.
+ * The settings of one source, from the environment or the sources file.
  *
- * @param name no other source of the installation has it
+ * @param name a name that is unique within the installation
  * @param git what to fetch, and how
- * @param credentials the directory with credentials, which may also have the secret of webhooks
- * @param namespaces the namespaces that the source may touch; empty for all that the installation may manage
- * @param forge where changes of the repository are reviewed; empty if nothing is reported to it
+ * @param credentials the credentials directory, which may also contain the webhook secret
+ * @param namespaces the namespaces that the source may manage; empty for all of the installation's namespaces
+ * @param forge the Git provider to report to; empty to report nothing
  */
 public record SourceSettings(
         String name, GitSettings git, Path credentials, Set<String> namespaces, Optional<ForgeSettings> forge) {
@@ -29,7 +29,9 @@ public record SourceSettings(
         Objects.requireNonNull(forge, "forge");
     }
 
-    /** As Kubernetes mounts a Secret: one file per key; a file may be absent now and appear later. */
+    /**
+     * Returns the credential files as Kubernetes mounts a Secret: one file per key. A missing file may appear later.
+     */
     static GitSettings.Files files(RemoteUrl url, Path credentials) {
         GitSettings.Files files = new GitSettings.Files(
                 Optional.of(credentials.resolve("username")),

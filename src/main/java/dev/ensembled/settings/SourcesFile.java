@@ -14,16 +14,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** Reads the mounted file with sources: a YAML list, strictly and within limits. */
+/** Reads the mounted YAML list of sources, with strict validation and size limits. */
 final class SourcesFile {
-    /** Each has a thread and a clone. */
-    private static final int MOST = 50;
+    /** Each source needs a thread and a clone. */
+    private static final int MAX_SOURCES = 50;
 
-    private static final Path CREDENTIALS = Path.of("/etc/ensembled/sources");
-    private static final String CONTEXT = "ensembled";
-    private static final Duration INTERVAL = Duration.ofMinutes(1);
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final Path SIGNERS = Path.of("/etc/ensembled/signers");
+    private static final Path DEFAULT_CREDENTIALS = Path.of("/etc/ensembled/sources");
+    private static final String DEFAULT_CONTEXT = "ensembled";
+    private static final Duration DEFAULT_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+    private static final Path DEFAULT_SIGNERS = Path.of("/etc/ensembled/signers");
     private static final Set<String> FIELDS = Set.of(
             "name",
             "uri",
@@ -47,19 +47,20 @@ final class SourcesFile {
     private final Path cache;
 
     /**
-     * Creates a reader of a file.
+     * Creates a reader.
      *
-     * @param cache each source keeps its objects in a directory below it
+     * @param cache the parent of each source's Git cache directory
      */
     SourcesFile(Path file, Path cache) {
-        this.file = new ListFile(file, "ENSEMBLED_SOURCES", "sources", "name and uri", MOST);
+        this.file = new ListFile(file, "ENSEMBLED_SOURCES", "sources", "name and uri", MAX_SOURCES);
         this.cache = cache;
     }
 
     /**
-     * Returns the sources, in the order of the file.
+     * Returns the sources in file order.
      *
-     * @throws IllegalArgumentException if the file cannot be read or is invalid; the message says where, and what is expected
+     * @throws IllegalArgumentException if the file is unreadable or invalid; the message gives the location and what
+     *     was expected
      */
     List<SourceSettings> read() {
         return file.entries().stream().map(this::source).toList();
@@ -82,18 +83,19 @@ final class SourcesFile {
     }
 
     private SourceSettings source(ListEntry entry, String name, String uri) {
-        Path credentials = entry.text("credentials").map(Path::of).orElseGet(() -> CREDENTIALS.resolve(name));
+        Path credentials = entry.text("credentials").map(Path::of).orElseGet(() -> DEFAULT_CREDENTIALS.resolve(name));
         GitSettings git = new GitSettings(
                 RemoteUrl.of(uri),
                 ReferenceChoice.of(entry::text, setting -> setting),
                 entry.flag("allowRewrite"),
                 entry.text("path").orElse(""),
-                entry.duration("interval", INTERVAL),
-                entry.duration("timeout", TIMEOUT),
+                entry.duration("interval", DEFAULT_INTERVAL),
+                entry.duration("timeout", DEFAULT_TIMEOUT),
                 SourceSettings.files(RemoteUrl.of(uri), credentials),
                 cache.resolve("sources").resolve(name),
                 new SignaturePolicy(
-                        verified(entry), entry.text("signers").map(Path::of).orElse(SIGNERS)));
+                        requiredSignature(entry),
+                        entry.text("signers").map(Path::of).orElse(DEFAULT_SIGNERS)));
         Set<String> namespaces = entry.texts("namespaces");
         for (String namespace : namespaces) {
             if (!ListFile.isName(namespace)) {
@@ -120,7 +122,7 @@ final class SourcesFile {
                 forge.text("repository"),
                 forge.text("credentials").map(Path::of).orElse(credentials),
                 forge.flag("forks"),
-                forge.text("context").orElse(CONTEXT));
+                forge.text("context").orElse(DEFAULT_CONTEXT));
     }
 
     private static ForgeSettings.Type type(ListEntry forge) {
@@ -133,7 +135,7 @@ final class SourcesFile {
                         "type of the forge is \"" + SafeText.of(text) + "\"; expected gitea, github or gitlab"));
     }
 
-    private static SignaturePolicy.Required verified(ListEntry entry) {
+    private static SignaturePolicy.Required requiredSignature(ListEntry entry) {
         return entry.text("verify")
                 .map(text -> switch (text) {
                     case "none" -> SignaturePolicy.Required.NONE;

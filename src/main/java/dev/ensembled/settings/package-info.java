@@ -1,2 +1,5 @@
-/** What people configure, by environment variables and mounted files, and the settings of the other packages that follow from it. */
+/**
+ * Reads the daemon's configuration from environment variables and mounted files, and derives the other packages'
+ * settings from it.
+ */
 package dev.ensembled.settings;

@@ -8,52 +8,52 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Does not compare the names in a certificate with the host. The HTTP client of the JDK always asks for that comparison, which a trust manager
- * makes only if it passes on the connection.
+ * A trust manager without host name verification. The JDK's HTTP client always requests that verification, but the
+ * delegate performs it only when it is given the connection.
  */
 final class NamelessTrustManager extends X509ExtendedTrustManager {
-    private final X509TrustManager authorities;
+    private final X509TrustManager delegate;
 
-    NamelessTrustManager(X509TrustManager authorities) {
-        this.authorities = authorities;
+    NamelessTrustManager(X509TrustManager delegate) {
+        this.delegate = delegate;
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        authorities.checkServerTrusted(chain, type);
+        delegate.checkServerTrusted(chain, type);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, Socket connection)
             throws CertificateException {
-        authorities.checkServerTrusted(chain, type);
+        delegate.checkServerTrusted(chain, type);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine connection)
             throws CertificateException {
-        authorities.checkServerTrusted(chain, type);
+        delegate.checkServerTrusted(chain, type);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        authorities.checkClientTrusted(chain, type);
+        delegate.checkClientTrusted(chain, type);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, Socket connection)
             throws CertificateException {
-        authorities.checkClientTrusted(chain, type);
+        delegate.checkClientTrusted(chain, type);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine connection)
             throws CertificateException {
-        authorities.checkClientTrusted(chain, type);
+        delegate.checkClientTrusted(chain, type);
     }
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-        return authorities.getAcceptedIssuers();
+        return delegate.getAcceptedIssuers();
     }
 }

@@ -26,7 +26,7 @@ public final class PemText {
 
     private PemText() {}
 
-    /** Reads one or more certificates, in their order. A private key may precede them. */
+    /** Reads one or more certificates, in order. A private key may precede them. */
     public static List<X509Certificate> certificates(byte[] pem) throws UnusableCertificateException {
         int start = Math.max(0, new String(pem, StandardCharsets.ISO_8859_1).indexOf("-----BEGIN CERTIFICATE"));
         ByteArrayInputStream content = new ByteArrayInputStream(pem, start, pem.length - start);
@@ -44,7 +44,7 @@ public final class PemText {
         }
     }
 
-    /** Reads the first private key, in any usual form (PKCS #8, PKCS #1, SEC 1) without a passphrase. */
+    /** Reads the first private key, which must be unencrypted PKCS #8, PKCS #1 or SEC 1. */
     public static PrivateKey privateKey(byte[] pem) throws UnusableCertificateException {
         try (PEMParser parser = new PEMParser(new StringReader(new String(pem, StandardCharsets.ISO_8859_1)))) {
             for (Object found = parser.readObject(); found != null; found = parser.readObject()) {
@@ -65,7 +65,9 @@ public final class PemText {
         throw new UnusableCertificateException("contains no private key");
     }
 
-    /** Whether a private key is that of a certificate. A key of another certificate would only appear as a failed handshake. */
+    /**
+     * Whether a private key belongs to a certificate. A mismatch would otherwise only show up as a failed handshake.
+     */
     public static boolean match(X509Certificate certificate, PrivateKey key) {
         try {
             Signature signature = Signature.getInstance(algorithm(key));
@@ -88,12 +90,12 @@ public final class PemText {
         };
     }
 
-    /** Returns a private key in the only form that ZooKeeper reads, PKCS #8. */
+    /** Encodes a private key as PKCS #8, the only format that ZooKeeper reads. */
     static String of(PrivateKey key) {
         return block("PRIVATE KEY", key.getEncoded());
     }
 
-    /** Returns certificates in their order. */
+    /** Encodes certificates, in order. */
     public static String of(List<X509Certificate> certificates) {
         StringBuilder text = new StringBuilder();
         for (X509Certificate certificate : certificates) {

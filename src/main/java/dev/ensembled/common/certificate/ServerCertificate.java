@@ -21,15 +21,14 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * The certificate with which the servers of an ensemble identify themselves to each other, its key, and the authorities whose
- * certificates they accept.
+ * The certificate with which an ensemble's servers authenticate to each other, its key, and the CAs that they trust.
  *
- * @param chain the certificate, then those that sign it, without the authority
+ * @param chain the leaf certificate followed by its intermediates, without the root CA
  */
 public record ServerCertificate(List<X509Certificate> chain, PrivateKey key, List<X509Certificate> authorities) {
     private static final char[] NO_PASSWORD = {};
 
-    /** An elliptic curve has either name, depending on who read the key. */
+    /** Elliptic curve keys are named EC or ECDSA, depending on the provider that read them. */
     private static final Set<String> KEY_TYPES = Set.of("RSA", "EC", "ECDSA");
 
     public ServerCertificate {
@@ -37,15 +36,14 @@ public record ServerCertificate(List<X509Certificate> chain, PrivateKey key, Lis
         authorities = List.copyOf(authorities);
     }
 
-    /** The certificate, the first in its chain. */
-    private X509Certificate own() {
+    private X509Certificate leaf() {
         return chain.get(0);
     }
 
-    /** Returns the names by which clients verify the server; empty if it has only a common name. */
+    /** Returns the subject alternative names; empty if the certificate has only a common name. */
     public Set<String> names() {
         try {
-            return Stream.ofNullable(own().getSubjectAlternativeNames())
+            return Stream.ofNullable(leaf().getSubjectAlternativeNames())
                     .flatMap(Collection::stream)
                     .map(name -> String.valueOf(name.get(1)))
                     .collect(Collectors.toCollection(TreeSet::new));
@@ -55,38 +53,39 @@ public record ServerCertificate(List<X509Certificate> chain, PrivateKey key, Lis
     }
 
     public boolean hasExpired(Instant now) {
-        return now.isAfter(own().getNotAfter().toInstant());
+        return now.isAfter(leaf().getNotAfter().toInstant());
     }
 
     /**
-     * Checks that a server can identify itself with this certificate.
+     * Checks that a server can use this certificate.
      *
-     * @throws UnusableCertificateException if it cannot
+     * @throws UnusableCertificateException if the key is unsupported or mismatched, or the certificate is not currently
+     *     valid
      */
     public void check(Instant now) throws UnusableCertificateException {
         if (!KEY_TYPES.contains(key.getAlgorithm())) {
             throw new UnusableCertificateException("ZooKeeper cannot read the key in tls.key, whose type is "
                     + key.getAlgorithm() + "; expected RSA or ECDSA");
         }
-        if (!PemText.match(own(), key)) {
+        if (!PemText.match(leaf(), key)) {
             throw new UnusableCertificateException("tls.key is not the key of the certificate in tls.crt");
         }
         if (hasExpired(now)) {
             throw new UnusableCertificateException("the certificate in tls.crt expired at "
-                    + own().getNotAfter().toInstant());
+                    + leaf().getNotAfter().toInstant());
         }
         try {
-            own().checkValidity(Date.from(now));
+            leaf().checkValidity(Date.from(now));
         } catch (CertificateException e) {
             throw new UnusableCertificateException(
                     "the certificate in tls.crt is valid only from "
-                            + own().getNotBefore().toInstant(),
+                            + leaf().getNotBefore().toInstant(),
                     e);
         }
     }
 
     /**
-     * Checks that servers with this certificate accept each other.
+     * Checks that servers with this certificate trust each other.
      *
      * @throws UnusableCertificateException if they do not
      */
@@ -99,9 +98,9 @@ public record ServerCertificate(List<X509Certificate> chain, PrivateKey key, Lis
     }
 
     /**
-     * Checks that there are authorities whose certificates a server accepts.
+     * Checks that there is at least one trusted CA.
      *
-     * @throws UnusableCertificateException if there are none
+     * @throws UnusableCertificateException if there is none
      */
     public void requireAuthorities() throws UnusableCertificateException {
         if (authorities.isEmpty()) {
@@ -109,7 +108,7 @@ public record ServerCertificate(List<X509Certificate> chain, PrivateKey key, Lis
         }
     }
 
-    /** Whether servers with the other certificate accept a server with this one, to whichever the connection is made. */
+    /** Whether servers with the other certificate trust this certificate, both as a TLS server and as a TLS client. */
     public boolean isAcceptedBy(ServerCertificate other) {
         X509Certificate[] presented = chain.toArray(X509Certificate[]::new);
         try {
@@ -122,24 +121,24 @@ public record ServerCertificate(List<X509Certificate> chain, PrivateKey key, Lis
         }
     }
 
-    /** Whether one of this certificate's CAs accepts both this certificate and the other. */
+    /** Whether a single one of this certificate's CAs accepts both certificates. */
     public boolean sharesAuthorityWith(ServerCertificate other) {
         return authorities.stream()
                 .map(authority -> new ServerCertificate(chain, key, List.of(authority)))
-                .anyMatch(one -> isAcceptedBy(one) && other.isAcceptedBy(one));
+                .anyMatch(singleCa -> isAcceptedBy(singleCa) && other.isAcceptedBy(singleCa));
     }
 
     /**
-     * Returns the TLS context of a client that has this certificate, and accepts servers as servers accept each other: whatever names
-     * their certificates have.
+     * Returns a TLS context for a client that presents this certificate. Like the servers, it does not verify host
+     * names.
      */
     public SSLContext contextOfClient() {
         try {
-            KeyStore own = KeyStore.getInstance("PKCS12");
-            own.load(null, null);
-            own.setKeyEntry("own", key, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
+            KeyStore keyStore = KeyStore.getInstance("PKCS12");
+            keyStore.load(null, null);
+            keyStore.setKeyEntry("own", key, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
             KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            keys.init(own, NO_PASSWORD);
+            keys.init(keyStore, NO_PASSWORD);
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
                     keys.getKeyManagers(),
@@ -170,14 +169,14 @@ public record ServerCertificate(List<X509Certificate> chain, PrivateKey key, Lis
         return PemText.of(key) + PemText.of(chain);
     }
 
-    /** Returns the authorities in PEM format. */
+    /** Returns the CA certificates in PEM format. */
     public String authoritiesText() {
         return PemText.of(authorities);
     }
 
-    /** Does not show the key. */
+    /** Omits the private key. */
     @Override
     public String toString() {
-        return "ServerCertificate of " + own().getSubjectX500Principal();
+        return "ServerCertificate of " + leaf().getSubjectX500Principal();
     }
 }

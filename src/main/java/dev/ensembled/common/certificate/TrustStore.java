@@ -8,28 +8,28 @@ import java.security.cert.X509Certificate;
 import java.util.Collection;
 
 /**
- * Certificates that are accepted, as a key store of Java. ZooKeeper also reads them in PEM format, but then keeps only one of several
- * certificates with the same subject, and a certificate that replaces another one usually has the same.
+ * Builds a Java key store of trusted certificates. ZooKeeper can also read PEM, but then keeps only one certificate per
+ * subject, and a renewed certificate usually has the same subject as its predecessor.
  */
 public final class TrustStore {
     private static final char[] NO_PASSWORD = {};
 
     private TrustStore() {}
 
-    static KeyStore of(Collection<X509Certificate> accepted) throws GeneralSecurityException, IOException {
+    static KeyStore of(Collection<X509Certificate> trusted) throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance("JKS");
         store.load(null, null);
-        for (X509Certificate certificate : accepted) {
+        for (X509Certificate certificate : trusted) {
             store.setCertificateEntry("accepted-" + store.size(), certificate);
         }
         return store;
     }
 
-    /** Returns the content of a file {@code *.jks} without a password. */
-    public static byte[] file(Collection<X509Certificate> accepted) {
+    /** Returns the content of a JKS file without a password. */
+    public static byte[] file(Collection<X509Certificate> trusted) {
         try {
             ByteArrayOutputStream content = new ByteArrayOutputStream();
-            of(accepted).store(content, NO_PASSWORD);
+            of(trusted).store(content, NO_PASSWORD);
             return content.toByteArray();
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalStateException("every Java runtime writes such a key store", e);

@@ -1,6 +1,9 @@
 package dev.ensembled.common.certificate;
 
-/** A certificate or a private key cannot be used. The message says why, as a predicate, and contains nothing of the file. */
+/**
+ * A certificate or private key is unusable. The message is phrased to follow the file's name, and never quotes its
+ * content.
+ */
 public final class UnusableCertificateException extends Exception {
     private static final long serialVersionUID = 1;
 

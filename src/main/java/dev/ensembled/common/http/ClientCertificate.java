@@ -14,11 +14,11 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 
 /**
- * The certificate with which this client identifies itself to an HTTPS server, and its key, as the files have them at one time.
- * Errors never show the content of a file.
+ * A snapshot of the certificate and key files with which this client authenticates to an HTTPS server. Errors never
+ * show the files' content.
  */
 final class ClientCertificate {
-    private static final char[] IN_MEMORY = new char[0];
+    private static final char[] NO_PASSWORD = new char[0];
 
     private final MountedFile certificateFile;
     private final MountedFile keyFile;
@@ -32,7 +32,7 @@ final class ClientCertificate {
         this.key = key;
     }
 
-    /** Reads both files; empty while neither of them exists. */
+    /** Reads both files; empty if neither exists. */
     static Optional<ClientCertificate> read(MountedFile certificateFile, MountedFile keyFile)
             throws ExplainedException {
         Optional<byte[]> certificate = certificateFile.content();
@@ -59,18 +59,18 @@ final class ClientCertificate {
         return key;
     }
 
-    /** The certificate and its key for TLS handshakes. */
+    /** Returns the key managers for TLS handshakes. */
     KeyManager[] keyManagers() throws GeneralSecurityException, IOException, ExplainedException {
         X509Certificate[] chain = chain();
-        PrivateKey own = privateKey();
-        if (!PemText.match(chain[0], own)) {
+        PrivateKey privateKey = privateKey();
+        if (!PemText.match(chain[0], privateKey)) {
             throw unusable(keyFile, "is not the key of the certificate in " + certificateFile.path(), null);
         }
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
-        store.setKeyEntry("client", own, IN_MEMORY, chain);
+        store.setKeyEntry("client", privateKey, NO_PASSWORD, chain);
         KeyManagerFactory managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        managers.init(store, IN_MEMORY);
+        managers.init(store, NO_PASSWORD);
         return managers.getKeyManagers();
     }
 

@@ -5,10 +5,10 @@ import java.net.http.HttpRequest;
 import java.util.Optional;
 
 /**
- * How one fetch reaches the server over HTTP.
+ * The HTTP client and proxy credentials for one fetch.
  *
- * @param client with the certificates of the time at which the fetch began
- * @param proxy the credentials for a proxy, if there are any
+ * @param client a client with the certificates that were mounted when the fetch began
+ * @param proxy the proxy credentials, if any
  */
 public record HttpAccess(HttpClient client, Optional<ProxyCredentials> proxy) {
     /** Adds the header that a proxy requires. */

@@ -18,40 +18,34 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * The HTTP client of a server. All requests share it; it is replaced only when a file with certificates or a key has
- * changed. Used by one thread.
+ * Provides the shared HTTP client for one server, and replaces it only when a certificate or key file changes. Not
+ * thread-safe.
  */
 public final class HttpClients {
     private static final byte[] NONE = new byte[0];
 
-    private final Optional<Path> authorities;
+    private final Optional<Path> caFile;
     private final HttpFiles files;
-    private byte[][] used = {};
+    private byte[][] loadedContents = {};
     private HttpClient client;
 
-    /**
-     * Creates the clients for one server. While the file with certificate authorities is absent, the authorities are those
-     * that the Java runtime trusts.
-     */
-    public HttpClients(Optional<Path> authorities, HttpFiles files) {
-        this.authorities = authorities;
+    /** Creates the provider. While the CA file is absent, the client trusts the Java runtime's default CAs. */
+    public HttpClients(Optional<Path> caFile, HttpFiles files) {
+        this.caFile = caFile;
         this.files = files;
     }
 
-    /**
-     * Allows credentials for proxies in this process; to be called before any part of it uses the JDK's client for the first
-     * time.
-     */
+    /** Enables proxy credentials in this process. Must be called before the first use of the JDK's HTTP client. */
     public static void allowProxyCredentials() {
         ProxyCredentials.allow();
     }
 
-    /** Reads the files, and returns what the next fetch needs. */
+    /** Rereads the files, and returns the client and credentials for the next fetch. */
     public HttpAccess current() throws ExplainedException {
-        return new HttpAccess(client(own()), ProxyCredentials.read(files));
+        return new HttpAccess(client(readClientCertificate()), ProxyCredentials.read(files));
     }
 
-    private Optional<ClientCertificate> own() throws ExplainedException {
+    private Optional<ClientCertificate> readClientCertificate() throws ExplainedException {
         return files.clientCertificate().isPresent() && files.clientKey().isPresent()
                 ? ClientCertificate.read(
                         new MountedFile(
@@ -60,51 +54,51 @@ public final class HttpClients {
                 : Optional.empty();
     }
 
-    private HttpClient client(Optional<ClientCertificate> own) throws ExplainedException {
+    private HttpClient client(Optional<ClientCertificate> clientCertificate) throws ExplainedException {
         try {
-            byte[] wanted = authorities.isPresent()
-                    ? new MountedFile("CA certificate", authorities.get())
-                            .content()
-                            .orElse(NONE)
+            byte[] caPem = caFile.isPresent()
+                    ? new MountedFile("CA certificate", caFile.get()).content().orElse(NONE)
                     : NONE;
-            byte[][] all = {
-                wanted,
-                own.map(ClientCertificate::certificate).orElse(NONE),
-                own.map(ClientCertificate::key).orElse(NONE)
+            byte[][] contents = {
+                caPem,
+                clientCertificate.map(ClientCertificate::certificate).orElse(NONE),
+                clientCertificate.map(ClientCertificate::key).orElse(NONE)
             };
-            if (client == null || !Arrays.deepEquals(used, all)) {
-                client = create(wanted, own);
-                used = all;
+            if (client == null || !Arrays.deepEquals(loadedContents, contents)) {
+                client = create(caPem, clientCertificate);
+                loadedContents = contents;
             }
             return client;
         } catch (IOException | GeneralSecurityException e) {
             throw new ExplainedException(
-                    "The CA certificate file " + authorities.map(Path::toString).orElse("none") + " cannot be used: "
-                            + e,
+                    "The CA certificate file " + caFile.map(Path::toString).orElse("none") + " cannot be used: " + e,
                     "The file must contain one or more certificates in PEM format.",
                     e);
         }
     }
 
-    private static HttpClient create(byte[] pem, Optional<ClientCertificate> own)
+    private static HttpClient create(byte[] pem, Optional<ClientCertificate> clientCertificate)
             throws IOException, GeneralSecurityException, ExplainedException {
         HttpClient.Builder builder =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).followRedirects(HttpClient.Redirect.NEVER);
         Optional.ofNullable(ProxySelector.getDefault()).ifPresent(builder::proxy);
-        if (pem.length > 0 || own.isPresent()) {
+        if (pem.length > 0 || clientCertificate.isPresent()) {
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(own.isPresent() ? own.get().keyManagers() : null, pem.length > 0 ? trusting(pem) : null, null);
+            context.init(
+                    clientCertificate.isPresent() ? clientCertificate.get().keyManagers() : null,
+                    pem.length > 0 ? trustManagers(pem) : null,
+                    null);
             builder.sslContext(context);
         }
         return builder.build();
     }
 
-    private static TrustManager[] trusting(byte[] pem) throws IOException, GeneralSecurityException {
+    private static TrustManager[] trustManagers(byte[] pem) throws IOException, GeneralSecurityException {
         KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, null);
-        for (Certificate one :
+        for (Certificate certificate :
                 CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(pem))) {
-            store.setCertificateEntry("ca-" + store.size(), one);
+            store.setCertificateEntry("ca-" + store.size(), certificate);
         }
         if (store.size() == 0) {
             throw new IOException("it contains no certificate");

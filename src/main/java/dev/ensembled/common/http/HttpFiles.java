@@ -5,12 +5,10 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Files with what a server or a proxy may require of a client besides a password or token. They are read again for each
- * fetch.
+ * The files with a client certificate and proxy credentials. They are reread for each fetch.
  *
- * @param clientCertificate the certificate that this client presents in the TLS handshake, and the certificates between it and
- *     its authority, in PEM
- * @param clientKey the private key of that certificate, in PEM, not encrypted
+ * @param clientCertificate the client certificate and its intermediates, in PEM
+ * @param clientKey the certificate's unencrypted private key, in PEM
  * @param proxyUsername the user name for the HTTP proxy
  * @param proxyPassword the password for the HTTP proxy
  */
@@ -30,12 +28,12 @@ public record HttpFiles(
         return new HttpFiles(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
-    /** The same files without those of the certificate, which a connection without TLS does not need. */
+    /** Returns a copy without the client certificate, for a connection without TLS. */
     public HttpFiles withoutClientCertificate() {
         return new HttpFiles(Optional.empty(), Optional.empty(), proxyUsername, proxyPassword);
     }
 
-    /** The files as a Secret in a cluster has them, whether they exist or not. */
+    /** Returns the paths within a mounted Secret, whether or not the files exist. */
     public static HttpFiles in(Path directory) {
         return new HttpFiles(
                 Optional.of(directory.resolve("tls.crt")),

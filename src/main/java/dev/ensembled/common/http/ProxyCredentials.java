@@ -9,16 +9,16 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * The value of the header Proxy-Authorization. The JDK's client sends this header only to a proxy: neither through its tunnel
- * nor to a server that is reached without a proxy. (The client's authenticator is not used: it would also take over the
- * responses 401 of servers, which JGit answers.)
+ * The value of the Proxy-Authorization header. The JDK's client sends this header only to a proxy, never through a
+ * tunnel or directly to a server. The client's {@code Authenticator} is not used, because it would also intercept the
+ * 401 responses that JGit must handle.
  */
 record ProxyCredentials(String header) {
     private static final String DISABLED_FOR_TUNNELS = "jdk.http.auth.tunneling.disabledSchemes";
 
     /**
-     * Allows basic authentication at a proxy for HTTPS, which the JDK disables by default, unless the property is set
-     * explicitly. Has an effect only before the JDK's client is used for the first time.
+     * Enables basic proxy authentication for HTTPS, which the JDK disables by default. An explicitly set system
+     * property is respected. Has an effect only before the first use of the JDK's client.
      */
     static void allow() {
         if (System.getProperty(DISABLED_FOR_TUNNELS) == null) {
@@ -26,7 +26,7 @@ record ProxyCredentials(String header) {
         }
     }
 
-    /** Reads the current content of the files; empty while neither of them exists. */
+    /** Reads both files; empty if neither exists. */
     static Optional<ProxyCredentials> read(HttpFiles files) throws ExplainedException {
         Optional<String> user = text("proxy user name", files.proxyUsername());
         Optional<String> password = text("proxy password", files.proxyPassword());

@@ -1,2 +1,2 @@
-/** HTTP clients that trust and sign in as mounted files say, for every server that the daemon calls. */
+/** HTTP clients for the servers that the daemon calls, with CAs and credentials from mounted files. */
 package dev.ensembled.common.http;
