@@ -5,10 +5,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The restarts that an approval is for.
+ * The restarts that an approval covers.
  *
- * @param leader whether it is for the restart of the leader only
- * @param members the only members it is for; empty if it is not limited to some
+ * @param leader whether the approval covers only the leader's restart
+ * @param members the members that the approval is limited to; empty for no limit
  */
 public record ApprovedRestarts(boolean leader, Set<Integer> members) {
     public static final ApprovedRestarts ALL = new ApprovedRestarts(false, Set.of());
@@ -19,15 +19,15 @@ public record ApprovedRestarts(boolean leader, Set<Integer> members) {
         return new ApprovedRestarts(false, Set.copyOf(members));
     }
 
-    /** The value of the request, which holds for one generation of the spec. */
+    /** The value of the approval request, which applies to one generation of the spec. */
     String value(long generation) {
         if (leader) {
             return generation + ":leader";
         }
-        return members.isEmpty() ? Long.toString(generation) : generation + ":" + listed(members, ",");
+        return members.isEmpty() ? Long.toString(generation) : generation + ":" + joinIds(members, ",");
     }
 
-    static String listed(Set<Integer> members, String separator) {
+    static String joinIds(Set<Integer> members, String separator) {
         return new TreeSet<>(members).stream().map(Object::toString).collect(Collectors.joining(separator));
     }
 
@@ -36,6 +36,6 @@ public record ApprovedRestarts(boolean leader, Set<Integer> members) {
         if (leader) {
             return "the restart of the leader";
         }
-        return members.isEmpty() ? "all restarts" : "restarts of member " + listed(members, ", ");
+        return members.isEmpty() ? "all restarts" : "restarts of member " + joinIds(members, ", ");
     }
 }

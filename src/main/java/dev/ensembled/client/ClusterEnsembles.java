@@ -21,8 +21,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The ensembles of a cluster, read and annotated with the rights of one person. Requests to the API server are
- * made without the client's models, whose classes take longer to load than everything else.
+ * Reads and annotates the ensembles in a cluster with one user's permissions. API requests bypass the Kubernetes
+ * client's model classes, because loading those would dominate a command's run time.
  */
 public final class ClusterEnsembles implements Ensembles {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -34,15 +34,15 @@ public final class ClusterEnsembles implements Ensembles {
     private final Scope scope;
 
     /**
-     * Where to look.
+     * Where to look for ensembles.
      *
      * @param namespace empty for all namespaces
-     * @param description of the cluster, for messages
-     * @param options that select this cluster in another command; empty for the default
+     * @param description a description of the cluster, for messages
+     * @param options the CLI options that select this cluster; empty for the default cluster
      */
     public record Scope(Optional<String> namespace, String description, String options) {}
 
-    /** The ensembles that a command finds. */
+    /** Creates an instance for the CLI. */
     public ClusterEnsembles(KubernetesClient client, Scope scope) {
         this(client, new ClusterRequests(client, Requests.FIELD_MANAGER), scope);
     }
@@ -57,7 +57,7 @@ public final class ClusterEnsembles implements Ensembles {
     public List<EnsembleResource> list() {
         String path =
                 GROUP + scope.namespace().map(name -> "/namespaces/" + name).orElse("") + "/" + RESOURCES;
-        return calling("list the ensembles", () -> {
+        return callApi("list the ensembles", () -> {
             List<EnsembleResource> found = new ArrayList<>();
             read(path)
                     .orElseThrow(() -> new TargetException(
@@ -77,7 +77,7 @@ public final class ClusterEnsembles implements Ensembles {
             throw new TargetException("a name needs a namespace: replace --all-namespaces by --namespace", null);
         }
         String namespace = scope.namespace().get();
-        return calling("read " + namespace + "/" + name, () -> read(path(namespace, name)))
+        return callApi("read " + namespace + "/" + name, () -> read(path(namespace, name)))
                 .map(EnsembleResource::of)
                 .orElseThrow(() -> new TargetException(
                         "no ensemble " + name + " in namespace " + namespace + " of " + scope.description()
@@ -87,7 +87,7 @@ public final class ClusterEnsembles implements Ensembles {
 
     @Override
     public void request(EnsembleResource ensemble, String request, Optional<String> value) {
-        calling("annotate " + ensemble.id(), () -> {
+        callApi("annotate " + ensemble.id(), () -> {
             requests.annotate(ensemble, request, value);
             return ensemble;
         });
@@ -97,9 +97,9 @@ public final class ClusterEnsembles implements Ensembles {
     public History history(EnsembleResource ensemble) {
         ObjectNames names = new ObjectNames(ensemble.id());
         String path = "/api/v1/namespaces/" + ensemble.id().namespace() + "/configmaps/" + names.history();
-        return calling("read the ConfigMap " + names.history(), () -> {
+        return callApi("read the ConfigMap " + names.history(), () -> {
             try {
-                // The client answers null if there is no such object.
+                // The client returns null if the object does not exist.
                 String text = client.raw(path);
                 return text == null
                         ? new History(List.of())
@@ -123,11 +123,11 @@ public final class ClusterEnsembles implements Ensembles {
 
     @Override
     public String user() {
-        String here = System.getProperty("user.name", "unknown");
+        String localUser = System.getProperty("user.name", "unknown");
         try {
-            return requests.user().orElse(here);
+            return requests.user().orElse(localUser);
         } catch (KubernetesClientException e) {
-            return here;
+            return localUser;
         }
     }
 
@@ -145,27 +145,27 @@ public final class ClusterEnsembles implements Ensembles {
         return GROUP + "/namespaces/" + namespace + "/" + RESOURCES + "/" + name;
     }
 
-    /** Returns the answer; empty if there is nothing at that path. */
+    /** Returns the response body; empty if the path does not exist. */
     private Optional<JsonNode> read(String path) {
         try {
-            String answer = client.raw(path);
-            return answer == null ? Optional.empty() : Optional.of(JSON.readTree(answer));
+            String response = client.raw(path);
+            return response == null ? Optional.empty() : Optional.of(JSON.readTree(response));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private <T> T calling(String doing, Supplier<T> call) {
+    private <T> T callApi(String action, Supplier<T> call) {
         try {
             return call.get();
         } catch (KubernetesClientException e) {
             throw new TargetException(
-                    "cannot " + doing + " in " + scope.description() + ": " + new ApiFailure(e).message() + ". "
+                    "cannot " + action + " in " + scope.description() + ": " + new ApiFailure(e).message() + ". "
                             + remedy(e.getCode()),
                     e);
         } catch (UncheckedIOException | IllegalArgumentException e) {
             throw new TargetException(
-                    "cannot " + doing + " in " + scope.description() + ": the answer cannot be read: " + e.getMessage()
+                    "cannot " + action + " in " + scope.description() + ": the answer cannot be read: " + e.getMessage()
                             + ". Is it the address of an API server?",
                     e);
         }

@@ -15,15 +15,16 @@ import java.net.HttpURLConnection;
 import java.util.Optional;
 
 /**
- * Asks the API server. Everything that people do at the page is sent with their token, so that the API server decides by their
- * rights, and names them in its audit log. For clients that only read, the daemon asks with its own rights: a TokenReview says to
- * whom a token belongs, and a SubjectAccessReview whether RBAC, or another authorizer of the cluster, allows the request.
+ * Delegates authentication and authorization to the API server. Every action in the web UI is sent with the user's
+ * token, so that the API server applies the user's permissions and records the user in its audit log. For read-only
+ * clients, the daemon uses its own credentials: a TokenReview identifies the client, and a SubjectAccessReview checks
+ * whether RBAC or another authorizer allows the request.
  *
- * @param daemon has the credentials of the daemon
+ * @param daemon a client with the daemon's credentials
  */
 public record ClusterLogins(KubernetesClient daemon) implements Logins {
     private static final String FIELD_MANAGER = "ensembled-page";
-    private static final String RIGHTS =
+    private static final String RBAC_HINT =
             "; the daemon's service account must be bound to the ClusterRole system:auth-delegator (k8s/components/api-access)";
 
     @Override
@@ -31,7 +32,7 @@ public record ClusterLogins(KubernetesClient daemon) implements Logins {
         KubernetesClient client = KubernetesClients.ofPerson(token);
         try {
             ClusterRequests requests = new ClusterRequests(client, FIELD_MANAGER);
-            Optional<Person> person = requests.user().map(name -> new Client(name, client, requests));
+            Optional<Person> person = requests.user().map(name -> new ClusterUser(name, client, requests));
             if (person.isEmpty()) {
                 client.close();
             }
@@ -63,7 +64,7 @@ public record ClusterLogins(KubernetesClient daemon) implements Logins {
                     .filter(status -> Boolean.TRUE.equals(status.getAuthenticated()))
                     .map(status -> namespace -> mayRead(status.getUser(), namespace));
         } catch (KubernetesClientException e) {
-            throw notReviewed("authenticate the client", e);
+            throw reviewFailed("authenticate the client", e);
         }
     }
 
@@ -94,27 +95,28 @@ public record ClusterLogins(KubernetesClient daemon) implements Logins {
                     .filter(status -> Boolean.TRUE.equals(status.getAllowed()))
                     .isPresent();
         } catch (KubernetesClientException e) {
-            throw notReviewed("authorize " + user.getUsername(), e);
+            throw reviewFailed("authorize " + user.getUsername(), e);
         }
     }
 
-    private static TargetException notReviewed(String doing, KubernetesClientException e) {
+    private static TargetException reviewFailed(String action, KubernetesClientException e) {
         ApiFailure failure = new ApiFailure(e);
-        return new TargetException("cannot " + doing + ": " + failure.message() + (failure.refused() ? RIGHTS : ""), e);
-    }
-
-    private static TargetException unavailable(String doing, KubernetesClientException e) {
         return new TargetException(
-                "the API server cannot " + doing + " now: " + new ApiFailure(e).message() + ". Try again later", e);
+                "cannot " + action + ": " + failure.message() + (failure.refused() ? RBAC_HINT : ""), e);
     }
 
-    private record Client(String name, KubernetesClient client, ClusterRequests requests) implements Person {
+    private static TargetException unavailable(String action, KubernetesClientException e) {
+        return new TargetException(
+                "the API server cannot " + action + " now: " + new ApiFailure(e).message() + ". Try again later", e);
+    }
+
+    private record ClusterUser(String name, KubernetesClient client, ClusterRequests requests) implements Person {
         @Override
         public boolean mayRequest(EnsembleId id) {
             try {
                 return requests.allowed(id);
             } catch (KubernetesClientException e) {
-                // An expired token has no rights
+                // An expired token has no permissions.
                 if (e.getCode() == HttpURLConnection.HTTP_UNAUTHORIZED) {
                     return false;
                 }

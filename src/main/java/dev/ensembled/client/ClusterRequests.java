@@ -15,14 +15,14 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.util.Optional;
 
 /**
- * Changes of the annotations by which people make requests, and what the API server says about the person who makes them.
+ * Writes a user's requests as annotations, and queries the API server for that user's identity and permissions.
  *
- * @param fieldManager names the program in the managed fields of the resource
+ * @param fieldManager the field manager that is recorded in the resource's managed fields
  */
 record ClusterRequests(KubernetesClient client, String fieldManager) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Sets or removes the annotation, with the precondition that the resource is still the same one. */
+    /** Sets or removes a request's annotation, with the resource's UID as a precondition. */
     void annotate(EnsembleResource ensemble, String request, Optional<String> value) {
         ObjectNode patch = JsonNodeFactory.instance.objectNode();
         ObjectNode metadata = patch.putObject("metadata").put("uid", ensemble.uid());
@@ -40,9 +40,9 @@ record ClusterRequests(KubernetesClient client, String fieldManager) {
     }
 
     /**
-     * The name by which the API server knows the person; empty if it does not say.
+     * Returns the user's name according to the API server; empty if the response has none.
      *
-     * @throws KubernetesClientException if it does not know the person, or does not answer
+     * @throws KubernetesClientException if the user is not authenticated, or the request fails
      */
     Optional<String> user() {
         return Optional.of(review("authentication.k8s.io", "SelfSubjectReview", JsonNodeFactory.instance.objectNode())
@@ -52,9 +52,9 @@ record ClusterRequests(KubernetesClient client, String fieldManager) {
     }
 
     /**
-     * Whether the person may annotate an ensemble.
+     * Whether the user may annotate an ensemble.
      *
-     * @throws KubernetesClientException if the API server does not answer
+     * @throws KubernetesClientException if the request fails
      */
     boolean allowed(EnsembleId id) {
         ObjectNode spec = JsonNodeFactory.instance.objectNode();

@@ -23,10 +23,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An ensemble as it is stored. Its spec may break our rules, because the API server enforces only some of them.
+ * A stored ensemble. Its spec may be invalid, because the API server enforces only some of the validation rules.
  *
- * @param resource the resource, as {@code kubectl get -o json} prints it, without the managed fields
- * @param status empty if nothing has been reported yet
+ * @param resource the resource as {@code kubectl get -o json} prints it, without managed fields
+ * @param status an empty status if nothing has been reported yet
  */
 public record EnsembleResource(EnsembleId id, JsonNode resource, EnsembleStatus status) implements ReportedEnsemble {
     private static final ObjectMapper JSON = JsonMapper.builder()
@@ -35,9 +35,9 @@ public record EnsembleResource(EnsembleId id, JsonNode resource, EnsembleStatus 
     private static final String ANNOTATION = "ensembled.dev/";
 
     /**
-     * The ensemble of a resource.
+     * Reads a resource.
      *
-     * @throws TargetException if its status is not one
+     * @throws TargetException if the status cannot be parsed
      */
     static EnsembleResource of(JsonNode resource) {
         if (resource instanceof ObjectNode fields) {
@@ -75,7 +75,7 @@ public record EnsembleResource(EnsembleId id, JsonNode resource, EnsembleStatus 
         return resource.at("/spec/observers").asInt();
     }
 
-    /** When backups are made; empty if the spec asks for none. */
+    /** The backup settings; empty if backups are not configured. */
     public Optional<BackupSpec> backupSpec() {
         JsonNode spec = resource.at("/spec/backup");
         try {
@@ -87,10 +87,10 @@ public record EnsembleResource(EnsembleId id, JsonNode resource, EnsembleStatus 
     }
 
     /**
-     * Returns the newest backup until a time.
+     * Returns the newest backup at or before a time.
      *
-     * @param until as {@link BackupTime#of} returns it
-     * @throws TargetException if there is none
+     * @param until a value returned by {@link BackupTime#of}
+     * @throws TargetException if there is no such backup
      */
     public Backup backup(String until) {
         List<Backup> all =
@@ -125,12 +125,12 @@ public record EnsembleResource(EnsembleId id, JsonNode resource, EnsembleStatus 
         return resource.at("/metadata/uid").asText();
     }
 
-    /** When the resource was created; empty if that is not on record, as on the local platform. */
+    /** The creation time; empty if it is not recorded, as on the local platform. */
     public Optional<Instant> created() {
         return instant(resource.at("/metadata/creationTimestamp").asText());
     }
 
-    /** The requests that people made. */
+    /** The requests in the resource's annotations. */
     @Override
     public Requests requests() {
         return Requests.named(this::request);
@@ -145,7 +145,7 @@ public record EnsembleResource(EnsembleId id, JsonNode resource, EnsembleStatus 
                 .filter(text -> !text.isEmpty());
     }
 
-    /** A time in RFC 3339; empty if the text is not one. */
+    /** Parses an RFC 3339 time; empty if the text is missing or malformed. */
     public static Optional<Instant> instant(String text) {
         try {
             return text == null || text.isEmpty() ? Optional.empty() : Optional.of(Instant.parse(text));

@@ -5,7 +5,7 @@ import dev.ensembled.reconciler.spec.model.EnsembleId;
 import java.util.List;
 import java.util.Optional;
 
-/** The ensembles that a command reads, and the requests that it makes; the daemon need not run. */
+/** A command's access to ensembles: reads them, and makes requests. Works without a running daemon. */
 public interface Ensembles extends AutoCloseable {
     /**
      * Returns all ensembles, ordered by namespace and name.
@@ -22,33 +22,33 @@ public interface Ensembles extends AutoCloseable {
     EnsembleResource get(String name);
 
     /**
-     * Makes or replaces a request, or withdraws it if there is no value.
+     * Makes or replaces a request, or withdraws it if the value is empty.
      *
-     * @param ensemble as it was read: a request is not made for another ensemble of the same name
-     * @param request a name in {@code Requests}
-     * @throws TargetException if it cannot be changed
+     * @param ensemble the ensemble as it was read; the request is not applied to a re-created ensemble of the same name
+     * @param request one of the names in {@code Requests}
+     * @throws TargetException if the request cannot be written
      */
     void request(EnsembleResource ensemble, String request, Optional<String> value);
 
     /**
-     * Returns what the rollouts of an ensemble did; an empty history if nothing is recorded.
+     * Returns an ensemble's rollout history, which is empty if nothing is recorded.
      *
-     * @throws TargetException if it cannot be read
+     * @throws TargetException if the history cannot be read
      */
     History history(EnsembleResource ensemble);
 
     /**
      * Gives the pod of a stranded member new PVCs, and retains the old volumes.
      *
-     * @return the names of those volumes
-     * @throws TargetException if the user lacks the rights, or the server runs again
+     * @return the names of the retained volumes
+     * @throws TargetException if the user lacks permissions, or the server is running again
      */
     List<String> releaseVolumes(EnsembleResource ensemble, String pod);
 
-    /** Returns the name of the person who uses the command, as far as it is known. */
+    /** Returns the current user's name, as far as it is known. */
     String user();
 
-    /** Returns the options that select this ensemble in another command, such as {@code kafka -n streaming}. */
+    /** Returns the CLI arguments that select an ensemble, such as {@code kafka -n streaming}. */
     String arguments(EnsembleId id);
 
     @Override

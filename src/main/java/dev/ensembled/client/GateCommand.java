@@ -9,27 +9,28 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 
-/** The command that opens a closed gate, or confirms a removal, where there is one. Pure. */
+/** Suggests the CLI command that opens a closed gate or confirms a removal. */
 public final class GateCommand {
     private static final Set<Gate> PAUSES = EnumSet.of(Gate.PAUSED, Gate.REPLACEMENT_PAUSED, Gate.LOSS_PAUSED);
 
     private GateCommand() {}
 
-    /** Returns the command without the name of the program; {@code arguments} select the ensemble. */
+    /** Returns the command without the program's name. The {@code arguments} select the ensemble. */
     public static Optional<String> of(ReportedEnsemble ensemble, String arguments) {
         return opening(ensemble)
                 .map(text -> text + " " + arguments)
-                .or(() -> lostData(ensemble).map(backup -> "restore " + arguments + " --backup " + backup))
-                .or(() -> removal(ensemble).map(commit -> "approve " + arguments + " --removal " + commit));
+                .or(() -> backupToRestore(ensemble).map(backup -> "restore " + arguments + " --backup " + backup))
+                .or(() ->
+                        pendingRemovalCommit(ensemble).map(commit -> "approve " + arguments + " --removal " + commit));
     }
 
-    /** Returns the name of the command whose request opens the closed gate; empty if none does. */
+    /** Returns the name of the subcommand that opens the closed gate; empty if there is none. */
     public static Optional<String> opening(ReportedEnsemble ensemble) {
         return Summary.of(ensemble).gate().flatMap(gate -> command(gate, ensemble));
     }
 
-    /** Returns the backup that an ensemble can begin again with. */
-    private static Optional<String> lostData(ReportedEnsemble ensemble) {
+    /** If the ensemble has lost its data, returns the newest backup. */
+    private static Optional<String> backupToRestore(ReportedEnsemble ensemble) {
         return Summary.of(ensemble)
                 .gate()
                 .filter(gate -> gate == Gate.DATA_LOST)
@@ -38,7 +39,7 @@ public final class GateCommand {
                 .map(backup -> SafeText.of(backup.time()));
     }
 
-    private static Optional<String> removal(ReportedEnsemble ensemble) {
+    private static Optional<String> pendingRemovalCommit(ReportedEnsemble ensemble) {
         return Optional.ofNullable(ensemble.status().source())
                 .flatMap(source -> Optional.ofNullable(source.removal()))
                 .map(PendingRemoval::commit)

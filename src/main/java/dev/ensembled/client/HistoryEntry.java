@@ -14,26 +14,25 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One line of a rollout's history, for people.
+ * One displayed line of a rollout's history.
  *
- * @param at when the step was begun, or the gate closed
- * @param what was done, or held the rollout
- * @param role of the member before the step; empty if it is about no member that served
- * @param took how long; empty where that says nothing
- * @param why the step was taken, or the gate was closed
+ * @param at when the step began or the gate closed
+ * @param what the step, or the gate that blocked the rollout
+ * @param role the member's role before the step; empty if the step did not concern a serving member
+ * @param took the duration; empty where a duration is meaningless
+ * @param why the reason for the step or the closed gate
  */
 public record HistoryEntry(Instant at, Kind kind, String what, String role, String took, String why) {
 
-    /** What a line is about. */
     public enum Kind {
         STEP,
-        /** A gate held the rollout. */
+        /** A gate blocked the rollout. */
         HELD,
-        /** A gate held the rollout until a person acted. */
+        /** A gate blocked the rollout until the user intervened. */
         STALLED
     }
 
-    /** Returns the steps and holds of a rollout, by time. */
+    /** Returns the steps and holds of a rollout in chronological order. */
     public static List<HistoryEntry> of(RecordedCommit commit, Instant now) {
         return Stream.concat(
                         commit.steps().stream().map(HistoryEntry::of),

@@ -11,7 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** The ensembles in the state directory of a local daemon, which reads requests there within a second. */
+/** The ensembles in a local daemon's state directory. The daemon picks up requests from there within a second. */
 public final class LocalEnsembles implements Ensembles {
     static final String USER = System.getProperty("user.name", "unknown");
 
@@ -21,10 +21,10 @@ public final class LocalEnsembles implements Ensembles {
     private final StoreReader store;
 
     /**
-     * The ensembles in a state directory.
+     * Opens a state directory.
      *
      * @param namespace empty for all namespaces
-     * @param options that select this directory in another command
+     * @param options the CLI options that select this directory
      */
     public LocalEnsembles(Path dir, Optional<String> namespace, String options) {
         if (!Files.isDirectory(dir.resolve("store"))) {
@@ -99,7 +99,7 @@ public final class LocalEnsembles implements Ensembles {
         }
     }
 
-    /** A local server has a directory, which is never out of its reach. */
+    /** Does nothing, because a local server can always reach its directory. */
     @Override
     public List<String> releaseVolumes(EnsembleResource ensemble, String pod) {
         return List.of();

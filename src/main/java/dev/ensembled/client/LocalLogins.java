@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Logs in the user of a local daemon, who can read its token file, and therefore its state directory too.
+ * Authenticates the user of a local daemon. Anyone who can read the token file can also read the state directory.
  *
- * @param options select this daemon on the command line
+ * @param options the CLI options that select this daemon
  */
 public record LocalLogins(Path dir, LocalToken token, String options) implements Logins {
 

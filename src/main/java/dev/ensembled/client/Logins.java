@@ -3,26 +3,26 @@ package dev.ensembled.client;
 import java.util.Optional;
 
 /**
- * Knows people and programs by the tokens that they have for the platform, and what each of them may do. Used by many threads;
- * every call has a deadline, and throws a {@link TargetException} if the platform cannot answer now.
+ * Authenticates and authorizes users and programs by their platform tokens. Thread-safe. Every call has a timeout, and
+ * throws a {@link TargetException} if the platform is unavailable.
  */
 public interface Logins {
-    /** Logs in the person to whom a token belongs; empty if it is not valid. */
+    /** Logs in the owner of a token; empty if the token is invalid. */
     Optional<Person> login(String token);
 
-    /** Returns the client of one request, to whom a token belongs; empty if it is not valid. */
+    /** Authenticates a read-only client for one request; empty if the token is invalid. */
     Optional<Reader> reader(String token);
 
     /**
-     * Returns the client that a request from this machine has without a token; empty if a token is required there too. A client
-     * that reaches the loopback address of a pod has the right to forward its ports.
+     * Returns the access of a request from this machine without a token; empty if such requests need a token too. A
+     * client that reaches a pod's loopback address already has permission to forward the pod's ports.
      */
     Optional<Reader> onThisMachine();
 
-    /** Returns a command that prints a token for the login. */
+    /** Returns a shell command that prints a login token. */
     String tokenCommand();
 
-    /** A client that makes no changes. */
+    /** A read-only client. */
     interface Reader {
         /** Whether the client may read the ensembles of a namespace. */
         boolean mayRead(String namespace);

@@ -2,22 +2,24 @@ package dev.ensembled.client;
 
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 
-/** A person who is logged in. What this person reads and requests is checked by the platform. Thread-safe. */
+/** A logged-in user. The platform authorizes each of the user's reads and requests. Thread-safe. */
 public interface Person extends AutoCloseable {
-    /** The name by which the platform knows the person. */
+    /** The user's name on the platform. */
     String name();
 
     /**
-     * Whether the person may make requests for an ensemble.
+     * Whether the user may make requests for an ensemble.
      *
-     * @throws TargetException if that cannot be decided now
+     * @throws TargetException if the platform is unavailable
      */
     boolean mayRequest(EnsembleId id);
 
-    /** Returns the ensembles of a namespace, with the rights of this person. They are closed with the person. */
+    /**
+     * Returns the ensembles of a namespace, accessed with this user's permissions. Closing the user closes them too.
+     */
     Ensembles ensembles(String namespace);
 
-    /** Forgets the token. */
+    /** Discards the token. */
     @Override
     void close();
 }

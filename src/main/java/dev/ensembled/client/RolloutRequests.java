@@ -18,17 +18,18 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The requests by which people direct a rollout: each has the same conditions and the same effect from the command line and from the
- * page. The methods return what was done, and throw a {@link TargetException} if it was not.
+ * The requests with which users control a rollout. The CLI and the web UI share them, so that both have the same
+ * preconditions and effects. Unless noted otherwise, a method returns a confirmation message, or throws a {@link
+ * TargetException}.
  */
 public record RolloutRequests(Ensembles ensembles, Clock clock) {
-    /** The most characters of the reason of a pause. */
+    /** The maximum length of a pause's reason. */
     public static final int LONGEST_REASON = 200;
 
-    /** Another backup may be chosen while one is being restored. */
-    private static final Set<Gate> LOST = EnumSet.of(Gate.DATA_LOST, Gate.RESTORE);
+    /** The gates at which a restore may be requested. A running restore can be switched to a different backup. */
+    private static final Set<Gate> RESTORABLE_GATES = EnumSet.of(Gate.DATA_LOST, Gate.RESTORE);
 
-    /** Asks to go ahead, although no maintenance window is open. */
+    /** Requests that the rollout proceed without waiting for a maintenance window. */
     public String reconcileNow(EnsembleResource ensemble) {
         request(ensemble, Requests.RECONCILE_NOW, ensemble.generation() + ":" + clock.instant());
         return "requested: reconcile " + ensemble.id() + " now, without waiting for a maintenance window";
@@ -37,11 +38,11 @@ public record RolloutRequests(Ensembles ensembles, Clock clock) {
     /**
      * Pauses the rollout.
      *
-     * @param reason for the people who read the status; may be blank
+     * @param reason shown in the status; may be blank
      */
     public String pause(EnsembleResource ensemble, String reason) {
         if (reason.length() > LONGEST_REASON) {
-            throw refused("the reason has " + reason.length() + " characters, at most " + LONGEST_REASON
+            throw rejected("the reason has " + reason.length() + " characters, at most " + LONGEST_REASON
                     + " are stored: shorten it");
         }
         String value = ensembles.user() + " at " + clock.instant().truncatedTo(ChronoUnit.SECONDS)
@@ -50,7 +51,7 @@ public record RolloutRequests(Ensembles ensembles, Clock clock) {
         return "paused: " + ensemble.id();
     }
 
-    /** Ends the pause that a request began; a pause by the spec goes on. */
+    /** Withdraws a pause request. A pause in the spec stays in effect. */
     public String resume(EnsembleResource ensemble) {
         Optional<String> paused = ensemble.requests().paused();
         if (paused.isEmpty()) {
@@ -60,25 +61,25 @@ public record RolloutRequests(Ensembles ensembles, Clock clock) {
         return "resumed: " + ensemble.id() + ", which was paused by " + SafeText.of(paused.get());
     }
 
-    /** Approves restarts of the present generation of the spec, if an approval is waited for. */
+    /** Approves restarts for the spec's current generation, if the rollout is waiting for an approval. */
     public String approve(EnsembleResource ensemble, ApprovedRestarts restarts) {
         Summary summary = Summary.of(ensemble);
-        // A stop does not wait for members that are down, whose gate the status then shows.
-        boolean stops = ensemble.status()
+        // A stop does not wait for members that are down, so the status may show their gate instead of the approval.
+        boolean stopAwaitsApproval = ensemble.status()
                 .condition(EnsembleStatus.STOPPED)
                 .filter(stop -> summary.state() != Summary.State.PENDING && "Approval".equals(stop.reason()))
                 .isPresent();
-        if (stops) {
+        if (stopAwaitsApproval) {
             return approveStop(ensemble, restarts);
         }
         if (summary.gate().filter(gate -> gate == Gate.APPROVAL).isEmpty()) {
-            throw refused("nothing waits for an approval: " + ensemble.id() + " is \"" + summary.title() + "\" ("
+            throw rejected("nothing waits for an approval: " + ensemble.id() + " is \"" + summary.title() + "\" ("
                     + summary.reason() + ")");
         }
         Set<Integer> unknown = new TreeSet<>(restarts.members());
         ensemble.status().members().forEach(member -> unknown.remove(member.id()));
         if (!unknown.isEmpty()) {
-            throw refused(ensemble.id() + " has no member " + ApprovedRestarts.listed(unknown, ", ")
+            throw rejected(ensemble.id() + " has no member " + ApprovedRestarts.joinIds(unknown, ", ")
                     + ": \"ensembled status\" lists the members");
         }
         request(ensemble, Requests.APPROVE, restarts.value(ensemble.generation()));
@@ -87,17 +88,17 @@ public record RolloutRequests(Ensembles ensembles, Clock clock) {
 
     private String approveStop(EnsembleResource ensemble, ApprovedRestarts restarts) {
         if (!restarts.equals(ApprovedRestarts.ALL)) {
-            throw refused(
+            throw rejected(
                     "the stop of " + ensemble.id() + " ends all servers: approve it without --leader or --members");
         }
         request(ensemble, Requests.APPROVE, restarts.value(ensemble.generation()));
         return "approved: the stop of all servers of " + ensemble.id() + ", for generation " + ensemble.generation();
     }
 
-    /** Asks for a backup now, in addition to those of the schedule. */
+    /** Requests an immediate backup, in addition to the scheduled backups. */
     public String backUp(EnsembleResource ensemble) {
         if (ensemble.backupSpec().isEmpty()) {
-            throw refused(
+            throw rejected(
                     "the spec of " + ensemble.id() + " asks for no backups: push \"backup: {}\" below \"spec:\" first");
         }
         requireRunning(ensemble);
@@ -105,26 +106,26 @@ public record RolloutRequests(Ensembles ensembles, Clock clock) {
         return "requested: back up " + ensemble.id();
     }
 
-    /** Asks for the data of a backup, for an ensemble that has lost its own. */
+    /** Requests a restore from a backup, for an ensemble that has lost its data. */
     public String restore(EnsembleResource ensemble, Backup backup) {
         requireLostData(ensemble);
         request(ensemble, Requests.RESTORE, backup.time() + "," + clock.instant());
         return "requested: restore the backup " + SafeText.of(backup.time()) + " of " + ensemble.id();
     }
 
-    /** Asks for the data of a surviving member, for an ensemble that has lost its quorum of data. */
+    /** Requests a recovery from a surviving member, for an ensemble in which no quorum has data. */
     public String recover(EnsembleResource ensemble, int survivor) {
         requireSurvivor(ensemble, survivor);
         request(ensemble, Requests.RESTORE, Recovery.request(survivor) + "," + clock.instant());
         return "requested: recover " + ensemble.id() + " from member " + survivor;
     }
 
-    /** Refuses a recovery that the daemon would not begin, as far as the status tells. */
+    /** Rejects a recovery that the daemon would not start, judging by the status. */
     public void requireSurvivor(EnsembleResource ensemble, int survivor) {
         requireLostData(ensemble);
         EnsembleStatus status = ensemble.status();
         if (status.memory().restoring() != null && !status.memory().canCancel()) {
-            throw refused("the volumes of " + ensemble.id() + " are being filled with a backup, so member " + survivor
+            throw rejected("the volumes of " + ensemble.id() + " are being filled with a backup, so member " + survivor
                     + " may no longer have its own data");
         }
         Set<Integer> members = new TreeSet<>(status.voters());
@@ -133,23 +134,23 @@ public record RolloutRequests(Ensembles ensembles, Clock clock) {
             status.members().forEach(member -> members.add(member.id()));
         }
         if (!members.contains(survivor)) {
-            throw refused(ensemble.id() + " has no member " + survivor + "; the ids of its members are " + members);
+            throw rejected(ensemble.id() + " has no member " + survivor + "; the ids of its members are " + members);
         }
         if (stranded(ensemble).stream().anyMatch(member -> member.id() == survivor)) {
-            throw refused("member " + survivor + " of " + ensemble.id()
+            throw rejected("member " + survivor + " of " + ensemble.id()
                     + " cannot reach its volumes: the status names the members that have their data");
         }
         if (members.size() == 1) {
-            throw refused(ensemble.id() + " has only one member, so none has survived: use --backup");
+            throw rejected(ensemble.id() + " has only one member, so none has survived: use --backup");
         }
         if (status.members().stream()
                 .anyMatch(member -> member.id() == survivor && MemberStatus.NOT_STARTED.equals(member.role()))) {
-            throw refused("member " + survivor + " of " + ensemble.id()
+            throw rejected("member " + survivor + " of " + ensemble.id()
                     + " has lost its data: the status names the members that have theirs");
         }
     }
 
-    /** Asks to replace the data of a healthy ensemble with a backup, and returns the value of the request. */
+    /** Requests a rollback of a healthy ensemble to a backup, and returns the request's value. */
     public String rollBack(EnsembleResource ensemble, Backup backup) {
         requireHealth(ensemble);
         String value = new RollbackRequest(backup.instant(), ensemble.status().sanityTested(), clock.instant()).value();
@@ -157,44 +158,47 @@ public record RolloutRequests(Ensembles ensembles, Clock clock) {
         return value;
     }
 
-    /** Refuses a rollback that the daemon would reject, as far as the status tells. */
+    /** Rejects a rollback that the daemon would not start, judging by the status. */
     public void requireHealth(EnsembleResource ensemble) {
         EnsembleStatus status = ensemble.status();
         Summary summary = Summary.of(ensemble);
         if (status.memory().wantedData().isPresent()) {
-            throw refused("a restore of " + ensemble.id() + " is in progress: wait for its end"
+            throw rejected("a restore of " + ensemble.id() + " is in progress: wait for its end"
                     + (status.memory().canCancel() ? ", or use --cancel" : ""));
         }
         if (summary.gate().filter(Gate.DATA_LOST::equals).isPresent()) {
-            throw refused(ensemble.id() + " has lost its data, so there is nothing to roll back: omit --roll-back");
+            throw rejected(ensemble.id() + " has lost its data, so there is nothing to roll back: omit --roll-back");
         }
         if (status.leader() == null
                 || status.sanityTested() == null
                 || !status.members().stream().allMatch(member -> Boolean.TRUE.equals(member.ready()))) {
-            throw refused("a rollback needs all members to be healthy, and " + ensemble.id() + " is \""
+            throw rejected("a rollback needs all members to be healthy, and " + ensemble.id() + " is \""
                     + summary.title() + "\" (" + summary.reason() + ")");
         }
     }
 
-    /** Asks to cancel a restore or a rollback, and returns the value of the request. It replaces one that the daemon has not read yet. */
+    /**
+     * Requests that a restore or rollback be cancelled, and returns the request's value. This also replaces a restore
+     * request that the daemon has not read yet.
+     */
     public String cancelRestore(EnsembleResource ensemble) {
         Memory memory = ensemble.status().memory();
         if (memory.restoreSource().isPresent() && !memory.canCancel()) {
-            throw refused(tooLate(ensemble));
+            throw rejected(tooLate(ensemble));
         }
         boolean isRequested = ensemble.requests()
                 .restore()
                 .filter(value -> !value.equals(memory.handledRestore()) && !Requests.cancelsRestore(value))
                 .isPresent();
         if (!memory.canCancel() && !isRequested) {
-            throw refused("no restore of " + ensemble.id() + " is in progress");
+            throw rejected("no restore of " + ensemble.id() + " is in progress");
         }
         String value = Requests.CANCEL + "," + clock.instant();
         request(ensemble, Requests.RESTORE, value);
         return value;
     }
 
-    /** Says that a restore cannot be cancelled, and what can be done. */
+    /** Explains that a restore can no longer be cancelled, and what to do instead. */
     public static String tooLate(EnsembleResource ensemble) {
         return "the restore of " + ensemble.id() + " cannot be cancelled, since it may have written a volume. "
                 + (ensemble.status().wasBootstrapped()
@@ -202,25 +206,25 @@ public record RolloutRequests(Ensembles ensembles, Clock clock) {
                         : "Change or remove spec.restore instead");
     }
 
-    /** Refuses to replace the data of an ensemble that still has it. */
+    /** Rejects a restore of an ensemble that still has its data. */
     public void requireLostData(EnsembleResource ensemble) {
         Summary summary = Summary.of(ensemble);
         Memory memory = ensemble.status().memory();
         if (memory.rollingBack().isPresent() && memory.canCancel()) {
-            throw refused("a rollback of " + ensemble.id() + " is in progress: wait for its end, or use --cancel");
+            throw rejected("a rollback of " + ensemble.id() + " is in progress: wait for its end, or use --cancel");
         }
-        if (summary.gate().filter(LOST::contains).isPresent()
+        if (summary.gate().filter(RESTORABLE_GATES::contains).isPresent()
                 || !stranded(ensemble).isEmpty()) {
             return;
         }
         if (ensemble.status().wasBootstrapped()
                 && ensemble.status().leader() == null
                 && summary.gate().isPresent()) {
-            throw refused(ensemble.id()
+            throw rejected(ensemble.id()
                     + " does not serve, but a quorum of its members may still have their data, or still run."
                     + " Follow its status, which offers a restore if one is needed: " + summary.reason());
         } else {
-            throw refused(ensemble.id() + " has not lost its data: it is \"" + summary.title()
+            throw rejected(ensemble.id() + " has not lost its data: it is \"" + summary.title()
                     + "\". To replace all of its data with a backup, use --roll-back " + ensemble.id()
                     + "; to bring back a part, use --path; a new ensemble begins with a backup by"
                     + " spec.restore");
@@ -234,10 +238,10 @@ public record RolloutRequests(Ensembles ensembles, Clock clock) {
                 .toList();
     }
 
-    /** Refuses what needs servers. */
+    /** Rejects a request that needs running servers if the ensemble is stopped. */
     public static void requireRunning(EnsembleResource ensemble) {
         if (ensemble.status().isTrue(EnsembleStatus.STOPPED)) {
-            throw refused(ensemble.id() + " is stopped: remove spec.stopped from its spec first");
+            throw rejected(ensemble.id() + " is stopped: remove spec.stopped from its spec first");
         }
     }
 
@@ -245,7 +249,7 @@ public record RolloutRequests(Ensembles ensembles, Clock clock) {
         ensembles.request(ensemble, name, Optional.of(value));
     }
 
-    private static TargetException refused(String why) {
+    private static TargetException rejected(String why) {
         return new TargetException(why, null);
     }
 }

@@ -11,7 +11,10 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.util.List;
 import java.util.Objects;
 
-/** The pod of a member that cannot reach its volumes. The daemon may not change PersistentVolumes, so the user's command does that. */
+/**
+ * The pod of a member that cannot reach its volumes. The daemon has no permission to change PersistentVolumes, so the
+ * CLI releases them with the user's permissions.
+ */
 record StrandedPod(KubernetesClient client, String namespace, String name) {
     private static final String RETAIN = "{\"spec\": {\"persistentVolumeReclaimPolicy\": \"Retain\"}}";
 
@@ -19,7 +22,7 @@ record StrandedPod(KubernetesClient client, String namespace, String name) {
     List<String> releaseVolumes() {
         try {
             Pod pod = client.pods().inNamespace(namespace).withName(name).get();
-            if (pod == null || runs(pod)) {
+            if (pod == null || isRunning(pod)) {
                 throw new TargetException(
                         "pod " + name
                                 + " has changed, and keeps its volumes: check the status, and run the command again",
@@ -42,12 +45,12 @@ record StrandedPod(KubernetesClient client, String namespace, String name) {
         }
     }
 
-    private static boolean runs(Pod pod) {
+    private static boolean isRunning(Pod pod) {
         return pod.getStatus().getContainerStatuses().stream()
                 .anyMatch(container -> container.getState().getRunning() != null);
     }
 
-    /** The PVCs of a StatefulSet end with the name of their pod. A pod template may mount others too. */
+    /** A StatefulSet's PVC names end with the pod's name. The pod template may mount other PVCs too. */
     private List<PersistentVolumeClaim> boundClaims(Pod pod) {
         return pod.getSpec().getVolumes().stream()
                 .map(Volume::getPersistentVolumeClaim)

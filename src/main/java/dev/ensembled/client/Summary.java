@@ -16,31 +16,32 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What an ensemble does, or what holds it.
+ * What an ensemble is doing, or what blocks it.
  *
- * @param gate the closed gate; empty if none is closed
- * @param reason why, as the daemon reports it
- * @param since when this began, in RFC 3339; null if it is not reported
+ * @param gate the closed gate; empty if all gates are open
+ * @param reason the reason that the daemon reports
+ * @param since when this state began, in RFC 3339; null if not reported
  */
 public record Summary(State state, Optional<Gate> gate, String reason, String since) {
-    private static final Set<String> NEED_A_PERSON = Set.of(SourceState.Held.name(), SourceState.RemovalPending.name());
+    private static final Set<String> BLOCKED_SOURCE_STATES =
+            Set.of(SourceState.Held.name(), SourceState.RemovalPending.name());
 
-    /** They wait for people, too, but the clock opens them, or a backup that is being made or restored. */
-    private static final Set<Gate> WITHOUT_DECISION = EnumSet.of(Gate.WINDOW, Gate.SOAK, Gate.BACKUP, Gate.RESTORE);
+    /** These gates are classified as waiting for people, but open with time or when a backup or restore finishes. */
+    private static final Set<Gate> SELF_OPENING_GATES = EnumSet.of(Gate.WINDOW, Gate.SOAK, Gate.BACKUP, Gate.RESTORE);
 
-    /** What an ensemble does. */
+    /** The state that the CLI and the web UI show. */
     public enum State {
-        /** All is as wanted. */
+        /** The ensemble matches its spec. */
         SETTLED("Settled"),
-        /** No server runs, as wanted. */
+        /** No server runs, as the spec requests. */
         STOPPED("Stopped"),
-        /** A step is taken. */
+        /** A step is in progress. */
         ROLLING("Rolling"),
-        /** A gate is closed, and it may open without a person. */
+        /** A gate is closed, and may open by itself. */
         WAITING("Waiting"),
-        /** A gate is closed until a person decides. */
+        /** A gate is closed until the user decides. */
         HELD("Held"),
-        /** A person must repair something. */
+        /** The user must repair something. */
         STALLED("Stalled"),
         /** The daemon has not reported on this spec yet. */
         PENDING("Pending");
@@ -51,7 +52,7 @@ public record Summary(State state, Optional<Gate> gate, String reason, String si
             this.text = text;
         }
 
-        /** Whether the ensemble is as its spec says. */
+        /** Whether the ensemble matches its spec. */
         public boolean isDone() {
             return this == SETTLED || this == STOPPED;
         }
@@ -62,7 +63,7 @@ public record Summary(State state, Optional<Gate> gate, String reason, String si
         }
     }
 
-    /** Returns what a stored ensemble does, by its status. */
+    /** Summarizes an ensemble from its status. */
     public static Summary of(ReportedEnsemble ensemble) {
         Optional<Condition> ready = ensemble.status().condition("Ready");
         if (ready.isEmpty()) {
@@ -109,17 +110,17 @@ public record Summary(State state, Optional<Gate> gate, String reason, String si
     }
 
     private static boolean waitsForADecision(Gate gate) {
-        return gate.waitsFor() == WaitsFor.PEOPLE && !WITHOUT_DECISION.contains(gate);
+        return gate.waitsFor() == WaitsFor.PEOPLE && !SELF_OPENING_GATES.contains(gate);
     }
 
-    /** Returns why the ensemble does not follow its file; empty if it does, or has none. */
+    /** Returns why the ensemble is out of sync with its file; empty if it is in sync or has no file. */
     public static Optional<String> sourceProblem(ReportedEnsemble ensemble) {
         return Optional.ofNullable(ensemble.status().source())
                 .filter(source -> source.message() != null)
                 .map(source -> SafeText.of(source.state() + ": " + source.message()));
     }
 
-    /** Returns the condition that says what holds a stop, while the ensemble does something else or waits for something else. */
+    /** Returns the condition that explains a blocked stop, unless this summary already gives the same reason. */
     public Optional<Condition> heldStop(ReportedEnsemble ensemble) {
         return ensemble.status()
                 .condition(EnsembleStatus.STOPPED)
@@ -128,7 +129,7 @@ public record Summary(State state, Optional<Gate> gate, String reason, String si
                         && !SafeText.of(stop.message()).equals(reason));
     }
 
-    /** Returns why the change of the spec is rejected, while the ensemble does something else or waits for something else. */
+    /** Returns why a spec change was rejected, unless this summary already gives the same reason. */
     public Optional<String> rejection(ReportedEnsemble ensemble) {
         return ensemble.status()
                 .condition("ChangeRejected")
@@ -137,27 +138,30 @@ public record Summary(State state, Optional<Gate> gate, String reason, String si
                 .filter(message -> !message.equals(reason));
     }
 
-    /** Returns the reason of the step or the gate alone, for views that show the {@linkplain #rejection rejection} beside it. */
+    /**
+     * Returns only the reason of the step or gate, for views that show the {@linkplain #rejection rejection}
+     * separately.
+     */
     public String withoutRejection(ReportedEnsemble ensemble) {
         return rejection(ensemble)
-                .map(beside -> ensemble.status().rollout())
+                .map(message -> ensemble.status().rollout())
                 .filter(rollout -> rollout.reason() != null)
                 .map(rollout -> SafeText.of((rollout.step() == null ? "" : rollout.step() + ": ") + rollout.reason()))
                 .orElse(reason);
     }
 
-    /** Whether a person must act, or decide, before it goes on. */
+    /** Whether progress depends on an action or decision by the user. */
     public static boolean needsAPerson(ReportedEnsemble ensemble) {
         State state = of(ensemble).state();
         boolean fileHeld = Optional.ofNullable(ensemble.status().source())
                 .map(SourceStatus::state)
-                .filter(NEED_A_PERSON::contains)
+                .filter(BLOCKED_SOURCE_STATES::contains)
                 .isPresent();
         return state == State.STALLED || state == State.HELD || fileHeld;
     }
 
     /** Returns the state with the name of the gate, such as {@code Waiting: budget}. */
     public String title() {
-        return state + gate.map(each -> ": " + each).orElse("");
+        return state + gate.map(closed -> ": " + closed).orElse("");
     }
 }

@@ -1,6 +1,6 @@
 package dev.ensembled.client;
 
-/** The ensembles cannot be read or changed; the message names the target and says what to do. */
+/** The ensembles cannot be read or changed. The message names the target cluster or directory, and says what to do. */
 public final class TargetException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -15,7 +15,7 @@ public final class TargetException extends RuntimeException {
         this.invalidArguments = invalidArguments;
     }
 
-    /** Returns the exception for options that name no target, whatever the state of the world is. */
+    /** Creates the exception for a usage error: options that can never select a target. */
     public static TargetException invalidArguments(String message) {
         return new TargetException(message, null, true);
     }

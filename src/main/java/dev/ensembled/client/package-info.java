@@ -1,5 +1,5 @@
 /**
- * The ensembles as one person reads them, and the requests that this person makes for them: in a cluster with the person's
- * own rights, or in the state directory of a local daemon. The command line and the page say the same, in the same words.
+ * Reads ensembles and makes requests on behalf of one user: in a cluster with that user's permissions, or in a local
+ * daemon's state directory. The CLI and the web UI share this package, so that they use the same wording.
  */
 package dev.ensembled.client;

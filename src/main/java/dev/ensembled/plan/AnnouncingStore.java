@@ -10,7 +10,7 @@ import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import dev.ensembled.reconciler.spec.model.ZooKeeperEnsemble;
 import java.util.List;
 
-/** The store of the Git source: notes which fields of a spec a commit changes, for {@link PlannedEvents}. */
+/** Wraps the Git source's store, and reports to {@link PlannedEvents} which spec fields each commit changes. */
 public record AnnouncingStore(EnsembleStore store, PlannedEvents events) implements SourceStore {
     @Override
     public List<StoredEnsemble> list() {
@@ -26,7 +26,7 @@ public record AnnouncingStore(EnsembleStore store, PlannedEvents events) impleme
     public SourceChanges decidedOn(List<StoredEnsemble> read) {
         SourceChanges changes = store.decidedOn(read);
         return new SourceChanges() {
-            /** The change is noted before it is made, since a cycle may see it at once. */
+            /** Reports the change before storing it, because a cycle may observe the new spec immediately. */
             @Override
             public void accept(ZooKeeperEnsemble resource, SourceStatus source) {
                 EnsembleId id = resource.id();

@@ -31,7 +31,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Observes one ensemble, and forecasts what its rollout would do with another spec. Thread-safe. */
+/** Observes one ensemble, and forecasts the rollout of a new spec. Thread-safe. */
 public final class EnsembleForecast {
     private final EnsembleStore store;
     private final Platform platform;
@@ -46,56 +46,59 @@ public final class EnsembleForecast {
     }
 
     /**
-     * Returns the plan of an ensemble whose spec would change. An ensemble that cannot be observed has a plan that says so.
+     * Returns the plan for an ensemble whose spec would change. If the ensemble cannot be observed, the plan says so.
      *
-     * @param stored what is accepted now; empty if the ensemble would be created
+     * @param stored the currently accepted ensemble; empty if it would be created
      */
     EnsemblePlan of(SpecPlan plan, Optional<StoredEnsemble> stored) {
-        EnsembleSpec wanted = plan.wanted().orElseThrow();
+        EnsembleSpec desiredSpec = plan.wanted().orElseThrow();
         try {
-            Optional<String> refusal = store.refusal(plan.id(), wanted).or(() -> platform.refusal(wanted));
-            return refusal.isPresent() ? plan.refused(refusal.get()) : forecast(plan, accepted(plan, wanted, stored));
+            Optional<String> refusal = store.refusal(plan.id(), desiredSpec).or(() -> platform.refusal(desiredSpec));
+            return refusal.isPresent()
+                    ? plan.refused(refusal.get())
+                    : forecast(plan, accepted(plan, desiredSpec, stored));
         } catch (RetryLaterException e) {
             return plan.notObserved(e.getMessage());
         }
     }
 
-    /** Returns the spec as it would be accepted: with the next generation, and the requests that exist now. */
-    private static StoredEnsemble accepted(SpecPlan plan, EnsembleSpec wanted, Optional<StoredEnsemble> stored) {
+    /** Returns the ensemble as it would be stored: with the new spec, the next generation and the current requests. */
+    private static StoredEnsemble accepted(SpecPlan plan, EnsembleSpec desiredSpec, Optional<StoredEnsemble> stored) {
         return stored.map(before -> new StoredEnsemble(
                         before.id(),
-                        wanted,
+                        desiredSpec,
                         before.generation() + 1,
                         before.source(),
                         false,
                         before.requests(),
                         before.status()))
-                .orElseGet(() -> StoredEnsemble.first(plan.id(), wanted, Optional.empty()));
+                .orElseGet(() -> StoredEnsemble.first(plan.id(), desiredSpec, Optional.empty()));
     }
 
     private EnsemblePlan forecast(SpecPlan plan, StoredEnsemble accepted) {
         Desired desired = Desired.of(accepted);
         Observed observed = platform.observe(desired, accepted.status(), ReadMode.CACHED);
-        Revision wanted = dryRun.wantedRevision(desired);
+        Revision revision = dryRun.wantedRevision(desired);
         Instant now = clock.instant();
-        Forecast forecast = Forecast.of(accepted, observed, wanted, now);
+        Forecast forecast = Forecast.of(accepted, observed, revision, now);
         History history = store.history(plan.id());
         return plan.warning(Stop.warning(desired, observed))
                 .with(
                         forecast,
-                        Continuation.of(forecast, accepted, observed, wanted, now),
+                        Continuation.of(forecast, accepted, observed, revision, now),
                         role -> RestartDurations.expected(history, role),
-                        instances(observed, wanted, forecast).entrySet().stream()
-                                .map(member -> evict(plan.id(), member.getKey(), member.getValue(), observed))
+                        instancesToRestart(observed, revision, forecast).entrySet().stream()
+                                .map(member -> tryEviction(plan.id(), member.getKey(), member.getValue(), observed))
                                 .toList())
                 .withFindingsIn(accepted.status());
     }
 
     /**
-     * Returns the instances that would be restarted, by member. A forecast that ends at a closed gate does not have all restarts, so
-     * each instance of another revision counts too.
+     * Returns the instances that would be restarted, by member. A forecast that stops at a closed gate omits later
+     * restarts, so every outdated instance is included too.
      */
-    private static SortedMap<Integer, Instance> instances(Observed observed, Revision wanted, Forecast forecast) {
+    private static SortedMap<Integer, Instance> instancesToRestart(
+            Observed observed, Revision revision, Forecast forecast) {
         Set<Integer> restarts = forecast.steps().stream()
                 .map(ForecastStep::step)
                 .filter(step -> step.kind().restartsMember())
@@ -104,12 +107,12 @@ public final class EnsembleForecast {
         SortedMap<Integer, Instance> instances = new TreeMap<>();
         observed.members().forEach(member -> member.instance()
                 .filter(instance ->
-                        restarts.contains(member.id()) || !instance.aspects().equals(wanted.aspects()))
+                        restarts.contains(member.id()) || !instance.aspects().equals(revision.aspects()))
                 .ifPresent(instance -> instances.put(member.id(), instance)));
         return instances;
     }
 
-    private EvictionTrial evict(EnsembleId id, int member, Instance instance, Observed observed) {
+    private EvictionTrial tryEviction(EnsembleId id, int member, Instance instance, Observed observed) {
         return dryRun.evict(id, instance).accept(new Outcome.Visitor<>() {
             @Override
             public EvictionTrial visit(Outcome.Applied applied) {
@@ -123,7 +126,7 @@ public final class EnsembleForecast {
                         instance.name(),
                         false,
                         blocked.gate().toString(),
-                        blocked.reason() + budgets(member, observed));
+                        blocked.reason() + describeBudgets(member, observed));
             }
 
             @Override
@@ -138,8 +141,8 @@ public final class EnsembleForecast {
         });
     }
 
-    /** Names the budgets of a pod, because the API server does not name them when several budgets cover the pod. */
-    private static String budgets(int member, Observed observed) {
+    /** Lists the PDBs of a pod, because the API server does not name them when more than one covers the pod. */
+    private static String describeBudgets(int member, Observed observed) {
         String names = observed.budgets().stream()
                 .filter(budget -> budget.members().contains(member))
                 .map(Budget::name)

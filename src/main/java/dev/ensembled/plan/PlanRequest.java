@@ -11,17 +11,16 @@ import java.util.Optional;
 /**
  * The files for which a plan is requested.
  *
- * @param files with the paths that they have in the repository
- * @param complete whether these are all YAML files of the repository, so that an ensemble that none of them defines is no
- *     longer defined; if not, other ensembles are not part of the plan
+ * @param files the files, with their paths in the repository
+ * @param complete whether these are all of the repository's YAML files. If so, an ensemble that they do not define
+ *     counts as removed. Otherwise, such ensembles are not part of the plan
  * @param source the name of the source to which the files would be pushed; null if the daemon has only one
  */
 public record PlanRequest(
         List<File> files, boolean complete, @JsonInclude(JsonInclude.Include.NON_NULL) String source) {
-    /** The largest request in bytes: the files of a commit that the Git source accepts, as JSON. */
+    /** The maximum request size in bytes, sized for the JSON form of a commit that the Git source accepts. */
     public static final int MAX_BYTES = 16 * 1024 * 1024;
 
-    /** The largest number of files. */
     public static final int MAX_FILES = 100_000;
 
     public PlanRequest {
@@ -29,10 +28,10 @@ public record PlanRequest(
     }
 
     /**
-     * A file.
+     * One file of the request.
      *
-     * @param unreadable why the client did not read it; null if it did
-     * @param ours whether the part of an unreadable file that could be read mentions an ensemble
+     * @param unreadable why the client could not read the file; null if it was read
+     * @param ours whether the readable part of an unreadable file declares an ensemble
      */
     @JsonInclude(JsonInclude.Include.NON_DEFAULT)
     public record File(String path, String text, String unreadable, boolean ours) {
@@ -44,7 +43,7 @@ public record PlanRequest(
             text = Objects.requireNonNullElse(text, "");
         }
 
-        /** Returns the file under the path that it has in the repository. */
+        /** Converts a file, and gives it its path in the repository. */
         public static File of(SourceFile file, String path) {
             return new File(
                     path,

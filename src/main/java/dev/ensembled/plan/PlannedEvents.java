@@ -27,23 +27,24 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jboss.logging.Logger;
 
 /**
- * Publishes the event {@code Planned} when an accepted commit changes an ensemble: which restarts follow, and from which fields. The
- * forecast uses the observation of a cycle, so that no server is asked again, and runs in a thread of its own, so that no cycle waits
- * for it. If it cannot be made, or the daemon ends before, there is no event. Thread-safe.
+ * Publishes a {@code Planned} event when an accepted commit changes an ensemble. The event lists the resulting restarts
+ * and the fields that cause them. The forecast reuses a cycle's observation, so no server is queried again, and it runs
+ * on its own thread, so no cycle waits for it. If the forecast fails or the daemon exits first, no event is published.
+ * Thread-safe.
  */
 public final class PlannedEvents implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(PlannedEvents.class);
 
     private final EnsembleStore store;
     private final Clock clock;
-    private final PerEnsemble<Accepting> pending;
+    private final PerEnsemble<PendingChange> pending;
     private final ExecutorService thread = Executors.newSingleThreadExecutor(work -> {
         Thread created = new Thread(work, "planned-events");
         created.setDaemon(true);
         return created;
     });
 
-    private record Accepting(String commit, List<SpecChange> changes) {}
+    private record PendingChange(String commit, List<SpecChange> changes) {}
 
     public PlannedEvents(EnsembleStore store, Clock clock) {
         this.store = store;
@@ -51,26 +52,26 @@ public final class PlannedEvents implements AutoCloseable {
         this.clock = clock;
     }
 
-    /** A spec with these changes is about to be accepted from a commit. */
+    /** Records that a spec with these changes is about to be accepted from a commit. */
     void accepting(EnsembleId id, String commit, List<SpecChange> changes) {
-        pending.put(id, new Accepting(commit, changes));
+        pending.put(id, new PendingChange(commit, changes));
     }
 
-    /** The change was not accepted after all. */
+    /** Discards the pending change, because storing it failed. */
     void notAccepted(EnsembleId id) {
         pending.remove(id);
     }
 
-    /** A cycle has ended. The first one whose observation has the revision of the accepted spec makes the event. */
+    /** Called after each cycle. The first cycle that observes the accepted spec's revision triggers the event. */
     public void seen(EnsembleId id, ReconcileCycle.Result result) {
-        Accepting change = pending.get(id);
-        boolean isOfCommit = change != null
+        PendingChange change = pending.get(id);
+        boolean matchesCommit = change != null
                 && Optional.ofNullable(result.status().source())
                         .map(SourceStatus::commit)
                         .filter(change.commit()::equals)
                         .isPresent();
         Observed observed = result.observed();
-        if (isOfCommit && isApplied(observed) && !awaitsLogVolume(result) && pending.remove(id, change)) {
+        if (matchesCommit && isApplied(observed) && !awaitsLogVolume(result) && pending.remove(id, change)) {
             try {
                 thread.execute(() -> publish(id, change, observed, clock.instant()));
             } catch (RejectedExecutionException e) {
@@ -82,8 +83,8 @@ public final class PlannedEvents implements AutoCloseable {
     }
 
     /**
-     * Whether the objects of the accepted spec are applied. Before that, the observation does not have the revision that instances
-     * will get.
+     * Whether the accepted spec's objects are applied. Until then, the observation lacks the revision that new
+     * instances will get.
      */
     private static boolean isApplied(Observed observed) {
         return observed.target().isPresent() && observed.objects().stream().noneMatch(ObjectState::isPending);
@@ -97,16 +98,16 @@ public final class PlannedEvents implements AutoCloseable {
                 && observed.volumes().stream().noneMatch(Volume::isOfLog);
     }
 
-    private void publish(EnsembleId id, Accepting change, Observed observed, Instant now) {
+    private void publish(EnsembleId id, PendingChange change, Observed observed, Instant now) {
         try {
-            Optional<StoredEnsemble> accepted = store.get(id).filter(one -> one.source()
+            Optional<StoredEnsemble> accepted = store.get(id).filter(stored -> stored.source()
                     .map(SourceStatus::commit)
                     .filter(change.commit()::equals)
                     .isPresent());
             if (accepted.isPresent()) {
-                Revision wanted = observed.revisions().wanted().orElseThrow();
-                Forecast forecast = Forecast.of(accepted.get(), observed, wanted, now);
-                Optional<Continuation> continuation = Continuation.of(forecast, accepted.get(), observed, wanted, now);
+                Revision desired = observed.revisions().wanted().orElseThrow();
+                Forecast forecast = Forecast.of(accepted.get(), observed, desired, now);
+                Optional<Continuation> continuation = Continuation.of(forecast, accepted.get(), observed, desired, now);
                 String line = PlannedLine.of(change.commit(), change.changes(), forecast, continuation);
                 store.publish(id, new EnsembleEvent(false, "Planned", line));
             }

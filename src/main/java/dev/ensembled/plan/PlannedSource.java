@@ -8,12 +8,12 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * A source to which files may be pushed.
+ * A source for which plans can be requested.
  *
- * @param origin its identity
- * @param specs reads specs as the source does
- * @param directory that the source reads; empty for the whole repository
- * @param context returns what it must consider beside its own commits, as of now
+ * @param origin the source's identity
+ * @param specs a reader with the source's policy
+ * @param directory the directory that the source reads; empty for the whole repository
+ * @param context supplies the current state that the source must consider besides its own commits
  */
 public record PlannedSource(Origin origin, SpecReader specs, String directory, Supplier<SourceContext> context) {
     String name() {

@@ -34,19 +34,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Makes plans: what would happen if these files were pushed.
+ * Computes plans, which show what would happen if a set of files were pushed.
  *
  * <ol>
- *   <li>Parse the files, with the policy of the installation and of the source.
+ *   <li>Parse the files with the policies of the installation and the source.
  *   <li>Decide what they change in the store, as for a commit.
- *   <li>For each spec that changes: observe its ensemble, and run the rollout forward ({@link EnsembleForecast}).
+ *   <li>For each changed spec, observe its ensemble and simulate the rollout ({@link EnsembleForecast}).
  * </ol>
  *
- * <p>The daemon plans, not the CLI, which would need to read Secrets, reach the servers, and match the daemon's version and
- * settings. Nothing is written, and no server is restarted, but dry runs call admission webhooks. Thread-safe.
+ * <p>Planning runs in the daemon, because the CLI would need to read Secrets, reach the servers, and match the daemon's
+ * version and settings. Nothing is written and no server is restarted, but dry runs do call admission webhooks.
+ * Thread-safe.
  */
 public final class Planner implements AutoCloseable {
-    /** The most ensembles in one plan, because the servers of each of them are asked. */
+    /** The maximum number of forecasts in one plan. Each forecast queries an ensemble's servers. */
     private static final int MAX_FORECASTS = 100;
 
     private static final int THREADS = 8;
@@ -72,7 +73,10 @@ public final class Planner implements AutoCloseable {
         }
     }
 
-    /** The request names no source of the daemon, or it names none and there are several; the message lists them. */
+    /**
+     * The request names an unknown source, or omits the source although there are several. The message lists the
+     * sources.
+     */
     public static final class UnknownSourceException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -98,9 +102,9 @@ public final class Planner implements AutoCloseable {
     /**
      * Returns the plan for the files of a request.
      *
-     * @param visible the namespaces whose ensembles the client may read; the others are left out
+     * @param visible the namespaces whose ensembles the client may read; all others are omitted
      * @throws RequestTooLargeException if the request exceeds a limit
-     * @throws UnknownSourceException if it is not clear to which source the files would be pushed
+     * @throws UnknownSourceException if the source is unknown or ambiguous
      * @throws dev.ensembled.reconciler.cycle.RetryLaterException if the store cannot be read
      */
     public CommitPlan plan(PlanRequest request, Predicate<String> visible) {
@@ -112,7 +116,7 @@ public final class Planner implements AutoCloseable {
         ParsedCommit all = parse(source, inDirectory(source.directory(), request.files(), notes));
         ParsedCommit parsed = onlyVisible(all, visible, notes);
         List<StoredEnsemble> accepted = store.list().stream()
-                .filter(one -> visible.test(one.id().namespace()))
+                .filter(ensemble -> visible.test(ensemble.id().namespace()))
                 .filter(inScope(request, parsed))
                 .toList();
         AcceptanceResult decided = Acceptance.decide(source.commit(PLANNED_COMMIT), parsed, accepted, gone -> Map.of());
@@ -132,7 +136,10 @@ public final class Planner implements AutoCloseable {
                 notes);
     }
 
-    /** A forecast assumes that every backup succeeds, so it would not show this. */
+    /**
+     * Warns about an unknown backup destination. The forecast would not show it, because it assumes that backups
+     * succeed.
+     */
     private Optional<String> missingDestination(SpecPlan plan) {
         return plan.wanted()
                 .map(EnsembleSpec::backup)
@@ -180,25 +187,25 @@ public final class Planner implements AutoCloseable {
                         .isEmpty())
                 .map(PlanRequest.File::sourceFile)
                 .toList();
-        // Files in hidden directories are worth a note if there are no others: most repositories have some, for other
+        // Mention files in hidden directories only if no other file was read. Most repositories have some for other
         // tools.
-        long leftOut = inside.stream()
+        long skipped = inside.stream()
                 .map(file -> file.path()
                         .substring(
                                 read.isEmpty() ? prefix.length() : file.path().lastIndexOf('/') + 1))
                 .filter(name -> SpecFileName.objection(name).isPresent())
                 .count();
-        if (leftOut > 0) {
+        if (skipped > 0) {
             notes.add(
                     "files that the daemon does not read are left out, since their names are hidden or do not end with"
-                            + " .yaml or .yml: " + leftOut);
+                            + " .yaml or .yml: " + skipped);
         }
         return Stream.concat(read.stream(), byContext.get(true).stream().map(file -> file.sourceFile()
                         .asContext()))
                 .toList();
     }
 
-    /** Whether the Git source reads a file in its directory as a kustomization, although its name is not that of a YAML file. */
+    /** Whether a file is a kustomization without a YAML extension, which the Git source reads nevertheless. */
     private static boolean isBareKustomization(String prefix, String path) {
         return path.startsWith(prefix)
                 && SpecFileName.isKustomization(path)
@@ -240,24 +247,24 @@ public final class Planner implements AutoCloseable {
     }
 
     /**
-     * Selects the ensembles that the plan is about. If the request does not have all files, an ensemble that none of them defines may
-     * be defined by another file, unless it came from one of these.
+     * Selects the ensembles that the plan covers. In a partial request, an ensemble that the files do not define may be
+     * defined elsewhere, so it is included only if it came from one of these files.
      */
     private static Predicate<StoredEnsemble> inScope(PlanRequest request, ParsedCommit parsed) {
         Set<EnsembleId> named = parsed.ensembles().stream()
                 .map(ParsedCommit.Found::id)
                 .collect(Collectors.toCollection(java.util.HashSet::new));
         named.addAll(parsed.invalid());
-        return one -> request.complete()
-                || named.contains(one.id())
-                || one.source()
+        return ensemble -> request.complete()
+                || named.contains(ensemble.id())
+                || ensemble.source()
                         .filter(source -> parsed.files().containsKey(source.path()))
                         .isPresent();
     }
 
     private List<EnsemblePlan> forecast(List<SpecPlan> plans, Collection<StoredEnsemble> accepted, List<String> notes) {
         Map<EnsembleId, StoredEnsemble> known = new HashMap<>();
-        accepted.forEach(one -> known.put(one.id(), one));
+        accepted.forEach(ensemble -> known.put(ensemble.id(), ensemble));
         List<CompletableFuture<EnsemblePlan>> running = new ArrayList<>();
         int forecast = 0;
         for (SpecPlan plan : plans) {
