@@ -32,65 +32,69 @@ import org.jboss.logging.Logger;
  */
 public final class Driver implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(Driver.class);
-    private static final Duration IDLE = Duration.ofSeconds(1);
-    private static final Duration FIRST_BACKOFF = Duration.ofMillis(500);
-    private static final Duration LONGEST_BACKOFF = Duration.ofSeconds(30);
+    private static final Duration POLL_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration INITIAL_BACKOFF = Duration.ofMillis(500);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
 
     private final ReconcileCycle cycle;
     private final EnsembleStore store;
     private final RequeuePolicy requeue;
     private final Clock clock;
     private final WorkQueue<EnsembleId> queue = new WorkQueue<>(System::nanoTime);
-    private final ExponentialBackoff backoff = new ExponentialBackoff(FIRST_BACKOFF, LONGEST_BACKOFF, new Random());
+    private final ExponentialBackoff backoff = new ExponentialBackoff(INITIAL_BACKOFF, MAX_BACKOFF, new Random());
     private final FailedCycles failures;
     private final PerEnsemble<Integer> staleInARow;
     private final PerEnsemble<ReconcileResult> latestResults;
     private final Workers workers;
     private final Listeners<Listener> listeners = new Listeners<>();
     private final Listeners<Listener> views = new Listeners<>();
-    private final Consumer<EnsembleId> ended;
+    private final Consumer<EnsembleId> onRemoved;
     private volatile Instant lastResync;
     private volatile boolean leads;
 
-    /** Called soon after each cycle, in their order. No cycle waits for it, or fails because of it. */
+    /** Notified shortly after each cycle, in order. A cycle never waits for a listener or fails because of one. */
     public interface Listener {
-        /** A cycle ended, with a result or with a failure. */
+        /** Called when a cycle has finished, with a result or a failure. */
         void seen(EnsembleId id, ReconcileResult latest);
 
-        /** The store does not contain this ensemble, or does not contain it any more. */
+        /** Called when the store does not contain the ensemble, or no longer does. */
         void gone(EnsembleId id);
     }
 
     /**
-     * Creates a driver, which is not started yet, and only follows until {@link #lead}.
+     * Creates a driver that is not started yet, and stays on standby until {@link #lead} is called.
      *
-     * @param ended ends what still runs of an ensemble that the store does not contain any more; no cycle of the ensemble runs
-     *     at the same time
+     * @param onRemoved stops whatever still runs for an ensemble that is no longer in the store; never called concurrently
+     *     with one of the ensemble's cycles
      */
     public Driver(
-            ReconcileCycle cycle, EnsembleStore store, RequeuePolicy requeue, Clock clock, Consumer<EnsembleId> ended) {
+            ReconcileCycle cycle,
+            EnsembleStore store,
+            RequeuePolicy requeue,
+            Clock clock,
+            Consumer<EnsembleId> onRemoved) {
         this.cycle = cycle;
         this.store = store;
         this.requeue = requeue;
         this.clock = clock;
-        this.ended = ended;
+        this.onRemoved = onRemoved;
         this.failures = new FailedCycles(store.inMemory());
         this.staleInARow = store.inMemory().perEnsemble();
         this.latestResults = store.inMemory().perEnsemble();
         this.workers = new Workers(clock);
     }
 
-    /** Adds a listener for the cycles in which this replica acts: another one reports its own. */
+    /** Adds a listener for the cycles in which this replica acts. Each replica reports only its own. */
     public void listen(Listener listener) {
         listeners.add(listener);
     }
 
-    /** Adds a listener for all cycles, also for those that only observe what another replica does. */
+    /** Adds a listener for all cycles, including those in which a standby replica only observes. */
     public void show(Listener view) {
         views.add(view);
     }
 
-    /** Starts the workers, and the resync, which finds ensembles whose change was not reported. */
+    /** Starts the workers, and the resync that catches changes that were not reported. */
     public void start(int threads) {
         lastResync = clock.instant();
         for (int i = 0; i < threads; i++) {
@@ -99,14 +103,14 @@ public final class Driver implements AutoCloseable {
         workers.start("ensemble-resync", this::resyncOnce);
     }
 
-    /** Acts from now on. Until then, the driver observes what another replica does. */
+    /** Makes this replica active. Until then, the driver only observes what the active replica does. */
     public void lead() {
         leads = true;
         latestResults.keySet().forEach(this::changed);
         scheduleAll();
     }
 
-    /** Whether it acts: a replica that has won the election first reads the whole store. */
+    /** Whether the driver acts. This lags behind the election, because the winner first reads the whole store. */
     public boolean leads() {
         return leads;
     }
@@ -117,7 +121,7 @@ public final class Driver implements AutoCloseable {
     }
 
     private void workOnce() throws InterruptedException {
-        Optional<EnsembleId> taken = queue.take(IDLE);
+        Optional<EnsembleId> taken = queue.take(POLL_TIMEOUT);
         if (taken.isPresent()) {
             EnsembleId id = taken.get();
             try {
@@ -129,42 +133,51 @@ public final class Driver implements AutoCloseable {
     }
 
     private void work(EnsembleId id) {
-        long began = System.nanoTime();
-        boolean acts = leads;
+        long startNanos = System.nanoTime();
+        boolean active = leads;
         try {
-            Optional<ReconcileCycle.Result> result = acts ? cycle.run(id) : cycle.follow(id);
+            Optional<ReconcileCycle.Result> result = active ? cycle.run(id) : cycle.follow(id);
             if (result.isEmpty()) {
-                if (acts) {
-                    ended.accept(id);
+                if (active) {
+                    onRemoved.accept(id);
                 }
-                report(acts, id, listener -> listener.gone(id));
+                report(active, id, listener -> listener.gone(id));
                 return;
             }
             failures.success(id);
             ReconcileResult latest = ReconcileResult.of(
-                    Optional.ofNullable(latestResults.get(id)), result.get(), clock.instant(), since(began));
-            publish(acts, id, latest);
+                    Optional.ofNullable(latestResults.get(id)), result.get(), clock.instant(), since(startNanos));
+            publish(active, id, latest);
             RequeuePolicy policy = requeue.inFleetOf(latestResults.size());
-            queue.add(id, acts ? pause(policy, id, result.get(), latest) : policy.following(result.get()));
+            queue.add(id, active ? nextDelay(policy, id, result.get(), latest) : policy.following(result.get()));
         } catch (ChangedMeanwhileException e) {
-            decideAgain(acts, id, e, since(began));
+            decideAgain(active, id, e, since(startNanos));
         } catch (RetryLaterException e) {
-            retry(acts, id, held(e), null, since(began));
+            retry(active, id, blocked(e), null, since(startNanos));
         } catch (RuntimeException | Error e) {
-            // An error that ended the worker would leave the ensemble to the next one, until none is left
+            // Catch errors too. Otherwise this ensemble would terminate one worker after the other, until none is left.
             String reason = "unexpected error, please report it with the daemon's log: " + e;
-            retry(acts, id, new Decision.Stalled(Gate.CYCLE_FAILED, DisplayText.sentences(reason)), e, since(began));
+            retry(
+                    active,
+                    id,
+                    new Decision.Stalled(Gate.CYCLE_FAILED, DisplayText.sentences(reason)),
+                    e,
+                    since(startNanos));
         }
     }
 
-    /** A step whose precondition did not hold is decided again at once; if that repeats, less and less often. */
-    private Duration pause(RequeuePolicy policy, EnsembleId id, ReconcileCycle.Result result, ReconcileResult latest) {
+    /**
+     * Returns the delay until the next cycle. A step with a failed precondition is decided again immediately, and with
+     * backoff if that repeats.
+     */
+    private Duration nextDelay(
+            RequeuePolicy policy, EnsembleId id, ReconcileCycle.Result result, ReconcileResult latest) {
         Instant now = clock.instant();
-        Duration held = latest.heldSince()
+        Duration blocked = latest.heldSince()
                 .map(since -> Duration.between(since, now))
                 .filter(time -> !time.isNegative())
                 .orElse(Duration.ZERO);
-        Duration usual = policy.after(result, held, now);
+        Duration usual = policy.after(result, blocked, now);
         if (result.outcome().filter(Outcome::isStale).isEmpty()) {
             staleInARow.remove(id);
             return usual;
@@ -173,34 +186,34 @@ public final class Driver implements AutoCloseable {
         return repeated == 0 ? usual : backoff.after(repeated);
     }
 
-    /** That another writer came first is no failure, unless it repeats. */
-    private void decideAgain(boolean acts, EnsembleId id, ChangedMeanwhileException conflict, Duration took) {
+    /** A conflict with a different writer is not a failure, unless it repeats. */
+    private void decideAgain(boolean active, EnsembleId id, ChangedMeanwhileException conflict, Duration took) {
         if (failures.any(id)) {
-            retry(acts, id, held(conflict), null, took);
+            retry(active, id, blocked(conflict), null, took);
         } else {
             queue.add(id, backoff.after(failures.conflict(id, String.valueOf(conflict.getMessage()))));
         }
     }
 
-    private static Decision held(RetryLaterException failure) {
+    private static Decision blocked(RetryLaterException failure) {
         return new Decision.Wait(
                 failure.gate(), DisplayText.sentences(String.valueOf(failure.getMessage())), Optional.empty());
     }
 
-    /** Reports the failure, and tries again later. */
-    private void retry(boolean acts, EnsembleId id, Decision held, Throwable bug, Duration took) {
-        int inARow = failures.failure(id, held.reason(), bug);
+    /** Reports the failure, and schedules a retry with backoff. */
+    private void retry(boolean active, EnsembleId id, Decision blocked, Throwable bug, Duration took) {
+        int inARow = failures.failure(id, blocked.reason(), bug);
         Optional<ReconcileResult> before = Optional.ofNullable(latestResults.get(id));
         Optional<ReconcileCycle.Result> last = before.flatMap(ReconcileResult::result);
-        Optional<ReconcileCycle.Result> known = acts ? failed(id, held, inARow > 1, last) : last;
-        publish(acts, id, ReconcileResult.failed(before, known, held.reason(), clock.instant(), took));
+        Optional<ReconcileCycle.Result> known = active ? failed(id, blocked, inARow > 1, last) : last;
+        publish(active, id, ReconcileResult.failed(before, known, blocked.reason(), clock.instant(), took));
         queue.add(id, backoff.after(inARow));
     }
 
     private Optional<ReconcileCycle.Result> failed(
-            EnsembleId id, Decision held, boolean repeated, Optional<ReconcileCycle.Result> last) {
+            EnsembleId id, Decision blocked, boolean repeated, Optional<ReconcileCycle.Result> last) {
         try {
-            return cycle.fail(id, held, repeated, last).or(() -> last);
+            return cycle.fail(id, blocked, repeated, last).or(() -> last);
         } catch (RuntimeException | Error e) {
             LogEntry.of("cannot report the failure in the status of the ensemble")
                     .with(LogKey.ENSEMBLE, id)
@@ -214,16 +227,16 @@ public final class Driver implements AutoCloseable {
         return Duration.ofNanos(System.nanoTime() - nanos);
     }
 
-    private void publish(boolean acts, EnsembleId id, ReconcileResult latest) {
+    private void publish(boolean active, EnsembleId id, ReconcileResult latest) {
         latestResults.put(id, latest);
-        report(acts, id, listener -> listener.seen(id, latest));
+        report(active, id, listener -> listener.seen(id, latest));
     }
 
-    private void report(boolean acts, EnsembleId id, Consumer<Listener> news) {
-        if (acts) {
-            listeners.tell(id, news);
+    private void report(boolean active, EnsembleId id, Consumer<Listener> notification) {
+        if (active) {
+            listeners.tell(id, notification);
         }
-        views.tell(id, news);
+        views.tell(id, notification);
     }
 
     private void scheduleAll() {
@@ -248,19 +261,20 @@ public final class Driver implements AutoCloseable {
         return new TreeMap<>(latestResults);
     }
 
-    /** Returns how many ensembles are due and wait for a worker. */
+    /** Returns how many ensembles are due and waiting for a worker. */
     public int waiting() {
         return queue.waiting().keys();
     }
 
-    /** Returns how long the first of them has been waiting for a worker; zero if none waits. */
+    /** Returns the longest time that a due ensemble has been waiting for a worker; zero if none is waiting. */
     public Duration longestWait() {
         return queue.waiting().oldest();
     }
 
     /**
-     * Returns what is wedged, for the liveness check: a worker that has been in one cycle, or a resync that has not run,
-     * for longer than this. Every call in a cycle has its own deadline, so a slow ensemble does not cause this.
+     * Describes what is stuck, for the liveness check: a worker that has been in one cycle for longer than the limit,
+     * or a resync that is overdue by that much. Every call in a cycle has its own deadline, so a slow ensemble does not
+     * cause this.
      */
     public Optional<String> wedged(Duration limitPerCycle) {
         Instant limit = clock.instant().minus(limitPerCycle);
@@ -271,12 +285,12 @@ public final class Driver implements AutoCloseable {
                         .map(last -> "no resync since " + last));
     }
 
-    /** Whether no cycle runs any more after {@link #close}. */
+    /** Whether all cycles have stopped after {@link #close}. */
     public boolean atRest() {
         return workers.atRest();
     }
 
-    /** Stops the threads; waits at most 6 s for the cycles that are in progress, and a moment for the listeners. */
+    /** Stops the threads. Waits at most 6 s for running cycles, and briefly for the listeners. */
     @Override
     public void close() {
         workers.close();

@@ -9,48 +9,48 @@ import java.util.Optional;
 import org.jboss.logging.Logger;
 
 /**
- * The cycles of each ensemble that failed in a row. The log has each failure once, until another one or a success follows.
- * Thread-safe for different ensembles.
+ * Tracks each ensemble's consecutive failed cycles. A failure is logged once, until a different failure or a success
+ * follows. Thread-safe for different ensembles.
  */
 final class FailedCycles {
     private static final Logger LOG = Logger.getLogger(FailedCycles.class);
-    private static final Row NONE = new Row(0, Optional.empty());
+    private static final Streak NONE = new Streak(0, Optional.empty());
 
-    private final PerEnsemble<Row> rows;
+    private final PerEnsemble<Streak> streaks;
 
     FailedCycles(InMemoryState state) {
-        this.rows = state.perEnsemble();
+        this.streaks = state.perEnsemble();
     }
 
     /**
-     * Failures in a row.
+     * A run of consecutive failures.
      *
-     * @param reason of the last one; empty if there were only conflicts with other writers
+     * @param reason the reason for the last failure; empty if there were only conflicts with other writers
      */
-    private record Row(int length, Optional<String> reason) {}
+    private record Streak(int length, Optional<String> reason) {}
 
-    /** Whether the last cycle of an ensemble failed. */
+    /** Whether an ensemble's last cycle failed. */
     boolean any(EnsembleId id) {
-        return rows.containsKey(id);
+        return streaks.containsKey(id);
     }
 
-    /** Adds a cycle that another writer prevented; returns how many have failed in a row. */
+    /** Records a cycle that conflicted with a different writer; returns the number of consecutive failures. */
     int conflict(EnsembleId id, String reason) {
         LogEntry.of("state changed meanwhile, deciding again")
                 .with(LogKey.ENSEMBLE, id)
                 .with(LogKey.CLASS, "conflict")
                 .with(LogKey.REASON, reason)
                 .info(LOG);
-        return add(id, rows.getOrDefault(id, NONE).reason());
+        return add(id, streaks.getOrDefault(id, NONE).reason());
     }
 
     /**
-     * Adds a cycle that failed; returns how many have failed in a row.
+     * Records a failed cycle; returns the number of consecutive failures.
      *
-     * @param bug logged with its stack trace; null if the failure is an expected one
+     * @param bug logged with its stack trace; null for an expected failure
      */
     int failure(EnsembleId id, String reason, Throwable bug) {
-        if (!rows.getOrDefault(id, NONE).reason().equals(Optional.of(reason))) {
+        if (!streaks.getOrDefault(id, NONE).reason().equals(Optional.of(reason))) {
             LogEntry.of("reconcile cycle failed")
                     .with(LogKey.ENSEMBLE, id)
                     .with(LogKey.CLASS, "retry")
@@ -61,14 +61,14 @@ final class FailedCycles {
     }
 
     private int add(EnsembleId id, Optional<String> reason) {
-        int length = rows.getOrDefault(id, NONE).length() + 1;
-        rows.put(id, new Row(length, reason));
+        int length = streaks.getOrDefault(id, NONE).length() + 1;
+        streaks.put(id, new Streak(length, reason));
         return length;
     }
 
-    /** Ends the row. */
+    /** Records a successful cycle, which resets the count. */
     void success(EnsembleId id) {
-        Row ended = rows.remove(id);
+        Streak ended = streaks.remove(id);
         if (ended != null && ended.reason().isPresent()) {
             LogEntry.of("reconcile cycle succeeds again")
                     .with(LogKey.ENSEMBLE, id)

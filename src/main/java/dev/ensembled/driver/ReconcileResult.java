@@ -7,16 +7,16 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * What the driver knows about one ensemble, for the health checks, the status page and the terminal.
+ * What the driver knows about one ensemble, for the health checks, the web UI and the terminal.
  *
- * @param result of the last successful cycle, if the cycles after it failed with the status that reports this; empty as long as nothing
- *     is known of the ensemble
- * @param failure why the cycles after it failed; empty if the last one succeeded
- * @param since when the cycles began to fail, or when the result was obtained
- * @param ended when the last cycle ended, successful or not
- * @param succeeded when the last successful cycle ended; empty before the first one
+ * @param result the result of the last successful cycle, with the status updated if later cycles failed; empty while
+ *     nothing is known about the ensemble
+ * @param failure why the later cycles failed; empty if the last cycle succeeded
+ * @param since when the cycles began to fail, or else when the result was obtained
+ * @param ended when the last cycle finished, successfully or not
+ * @param succeeded when the last successful cycle finished; empty before the first one
  * @param took how long the last cycle took, successful or not
- * @param heldSince since when the gate that holds the ensemble has been closed; empty if none does
+ * @param heldSince when the gate that blocks the ensemble closed; empty if no gate is closed
  */
 public record ReconcileResult(
         Optional<ReconcileCycle.Result> result,
@@ -27,12 +27,12 @@ public record ReconcileResult(
         Duration took,
         Optional<Instant> heldSince) {
 
-    /** The first result of an ensemble, of a successful cycle that ended now. */
+    /** Creates an ensemble's first result, from a successful cycle that just finished. */
     public static ReconcileResult of(ReconcileCycle.Result result, Instant now, Duration took) {
         return of(Optional.empty(), result, now, took);
     }
 
-    /** The result of a successful cycle that ended now, after another result. */
+    /** Creates the result of a successful cycle that just finished, given the previous result. */
     static ReconcileResult of(
             Optional<ReconcileResult> before, ReconcileCycle.Result result, Instant now, Duration took) {
         Optional<Gate> gate = result.decision().closedGate();
@@ -48,16 +48,19 @@ public record ReconcileResult(
                 .isPresent();
     }
 
-    /** Returns why the cycles fail, unless the status of the result says it: this replica follows, or could not read the store. */
+    /**
+     * Returns why the cycles fail, unless the result's status already says so. It does not if this replica is on
+     * standby, or could not read the store.
+     */
     public Optional<String> unreportedFailure() {
-        return failure.filter(why ->
-                result.filter(last -> last.decision().reason().equals(why)).isEmpty());
+        return failure.filter(reason ->
+                result.filter(last -> last.decision().reason().equals(reason)).isEmpty());
     }
 
     /**
-     * The result of a cycle that failed now, after another result or as the first one.
+     * Creates the result of a cycle that just failed, given the previous result, if any.
      *
-     * @param known of the ensemble
+     * @param known the last known state of the ensemble
      */
     public static ReconcileResult failed(
             Optional<ReconcileResult> before,

@@ -8,29 +8,32 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * How soon an ensemble is reconciled again when no change of it is reported. Servers change their roles without a
- * notification, so they are polled often while a step waits for them, and rarely otherwise. The longer the same gate is
- * closed, the less often: its opening is noticed late by at most a twentieth of the time that it was closed.
+ * How soon an ensemble is reconciled again if no change is reported. Servers change roles without notice, so they are
+ * polled often while a step waits for them, and rarely otherwise. Polling slows down the longer the same gate stays
+ * closed, but notices the opening within a twentieth of the time that the gate was closed.
  *
- * @param rolling while a gate waits for servers
- * @param blocked while a gate waits for controllers, or a person must act
- * @param settled when there is nothing to do until a person acts or a scheduled time is reached
+ * @param rolling the interval while a gate waits for servers
+ * @param blocked the interval while a gate waits for controllers, or the ensemble is stalled
+ * @param settled the interval when there is nothing to do until a user acts or a scheduled time arrives
  */
 public record RequeuePolicy(Duration rolling, Duration blocked, Duration settled) {
 
-    /** Seconds for what is slow; a quarter of a second for what would prolong a rollout. */
+    /** A quarter of a second where waiting would prolong a rollout, and seconds everywhere else. */
     public static final RequeuePolicy DEFAULT =
             new RequeuePolicy(Duration.ofMillis(250), Duration.ofSeconds(2), Duration.ofSeconds(15));
 
-    private static final int PART_OF_A_WAIT = 20;
+    private static final int WAIT_DIVISOR = 20;
     private static final Duration PER_SETTLED_ENSEMBLE = Duration.ofMillis(100);
 
-    /** This policy for a fleet: many settled ensembles are polled less often each, so that they do not keep the process busy. */
+    /**
+     * Scales the policy to a fleet: the more ensembles there are, the less often each settled one is polled, so that
+     * they do not keep the process busy.
+     */
     RequeuePolicy inFleetOf(int ensembles) {
-        return new RequeuePolicy(rolling, blocked, longer(settled, PER_SETTLED_ENSEMBLE.multipliedBy(ensembles)));
+        return new RequeuePolicy(rolling, blocked, max(settled, PER_SETTLED_ENSEMBLE.multipliedBy(ensembles)));
     }
 
-    /** How soon a replica that follows looks again: the one that leads reports what it changes. */
+    /** Returns the interval for a standby replica. It can be long, because the active replica reports its changes. */
     Duration following(ReconcileCycle.Result result) {
         return result.status().isTrue("Ready") ? settled : blocked;
     }
@@ -38,10 +41,10 @@ public record RequeuePolicy(Duration rolling, Duration blocked, Duration settled
     /**
      * Returns the time until the next cycle.
      *
-     * @param held how long the same gate has been closed; zero if none is
+     * @param held how long the same gate has been closed; zero if no gate is closed
      */
     Duration after(ReconcileCycle.Result result, Duration held, Instant now) {
-        Duration proportional = held.dividedBy(PART_OF_A_WAIT);
+        Duration proportional = held.dividedBy(WAIT_DIVISOR);
         return result.decision().accept(new Decision.Visitor<>() {
             @Override
             public Duration visit(Decision.Act act) {
@@ -55,7 +58,7 @@ public record RequeuePolicy(Duration rolling, Duration blocked, Duration settled
 
             @Override
             public Duration visit(Decision.Stalled stalled) {
-                return atMostSettled(longer(blocked, proportional));
+                return atMostSettled(max(blocked, proportional));
             }
 
             @Override
@@ -71,20 +74,20 @@ public record RequeuePolicy(Duration rolling, Duration blocked, Duration settled
     }
 
     private Duration during(Decision.Wait wait, Duration proportional, Instant now) {
-        Duration open = wait.until()
+        Duration untilOpen = wait.until()
                 .map(until -> Duration.between(now, until).plusMillis(1))
                 .filter(left -> !left.isNegative())
                 .orElse(settled);
-        Duration usual = atMostSettled(longer(usual(wait.gate().waitsFor()), proportional));
-        return open.compareTo(usual) < 0 ? open : usual;
+        Duration usual = atMostSettled(max(usual(wait.gate().waitsFor()), proportional));
+        return untilOpen.compareTo(usual) < 0 ? untilOpen : usual;
     }
 
     private Duration atMostSettled(Duration time) {
         return time.compareTo(settled) < 0 ? time : settled;
     }
 
-    private static Duration longer(Duration one, Duration other) {
-        return one.compareTo(other) < 0 ? other : one;
+    private static Duration max(Duration first, Duration second) {
+        return first.compareTo(second) < 0 ? second : first;
     }
 
     private Duration usual(WaitsFor waitsFor) {
@@ -103,15 +106,15 @@ public record RequeuePolicy(Duration rolling, Duration blocked, Duration settled
                         return Duration.ZERO;
                     }
 
-                    /** The next cycle passes over a rejected step, and may have a repair to make. */
+                    /** The next cycle skips a rejected step, and may have a repair to make. */
                     @Override
                     public Duration visit(Outcome.Blocked refusal) {
                         return refusal.rejection().isPresent() ? Duration.ZERO : blocked;
                     }
 
                     /**
-                     * Each failed test has cost two sessions: once a person must act, it is retried only at the settled
-                     * interval.
+                     * Each failed test costs two sessions, so once the ensemble is stalled, the test is retried only at
+                     * the settled interval.
                      */
                     @Override
                     public Duration visit(Outcome.SanityTestFailed failure) {

@@ -14,8 +14,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /**
- * Keys that are due at a certain time. A key is handed to one worker at a time: if it is added while a worker has it, it
- * becomes due again after {@link #done}. If a key is added with several times, the earliest one counts. Thread-safe.
+ * A queue of keys that become due at a given time. A key is handed to only one worker at a time; if it is added while a
+ * worker has it, it becomes due again after {@link #done}. If a key is added several times, the earliest time wins.
+ * Thread-safe.
  *
  * @param <K> a type with equals and hashCode
  */
@@ -31,7 +32,7 @@ final class WorkQueue<K> {
         this.nanos = nanos;
     }
 
-    /** A time at which a key was due when it was added; obsolete as soon as {@link #due} has another time for the key. */
+    /** A key with the due time that it was added with; obsolete once {@link #due} has a different time for the key. */
     private record Entry<K>(K key, long at) implements Comparable<Entry<K>> {
         @Override
         public int compareTo(Entry<K> other) {
@@ -39,7 +40,7 @@ final class WorkQueue<K> {
         }
     }
 
-    /** Makes a key due after a delay, unless it is due earlier. */
+    /** Makes a key due after a delay, unless it is already due earlier. */
     void add(K key, Duration after) {
         long at = nanos.getAsLong() + after.toNanos();
         lock.lock();
@@ -55,7 +56,7 @@ final class WorkQueue<K> {
         }
     }
 
-    /** Makes a key due now, unless it is already scheduled, for example after a failure, or a worker has it. */
+    /** Makes a key due now, unless a worker has it or it is already scheduled, for example for a retry. */
     void addUnlessPending(K key) {
         lock.lock();
         try {
@@ -70,10 +71,10 @@ final class WorkQueue<K> {
     /**
      * Waits for a key that is due and that no worker has.
      *
-     * @return empty if no key became due within this time
+     * @return empty if no key became due before the timeout
      */
-    Optional<K> take(Duration atMost) throws InterruptedException {
-        long until = nanos.getAsLong() + atMost.toNanos();
+    Optional<K> take(Duration timeout) throws InterruptedException {
+        long until = nanos.getAsLong() + timeout.toNanos();
         lock.lockInterruptibly();
         try {
             while (true) {
@@ -91,14 +92,14 @@ final class WorkQueue<K> {
     }
 
     /**
-     * The keys that are due and wait for a worker.
+     * The keys that are due and waiting for a worker.
      *
      * @param keys how many there are
-     * @param oldest how long the first of them has been due; zero if there is none
+     * @param oldest how long the oldest has been due; zero if there is none
      */
     record Waiting(int keys, Duration oldest) {}
 
-    /** Returns how much work waits for a worker. */
+    /** Returns the current backlog. */
     Waiting waiting() {
         lock.lock();
         try {
@@ -128,13 +129,13 @@ final class WorkQueue<K> {
         return Optional.empty();
     }
 
-    /** Ends the work on a key that was taken. */
+    /** Releases a key that a worker took. */
     void done(K key) {
         lock.lock();
         try {
             busy.remove(key);
             Long at = due.get(key);
-            if (at != null) { // its entry may have been skipped while a worker had the key
+            if (at != null) { // The key's entry may have been skipped while a worker had it.
                 order.add(new Entry<>(key, at));
             }
             changed.signalAll();

@@ -9,43 +9,43 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Threads that each repeat a turn until they are closed, and since when each has been busy. Thread-safe. */
+/** Threads that each repeat a task until they are closed. Tracks how long each thread has been busy. Thread-safe. */
 final class Workers implements AutoCloseable {
-    private static final Duration LONGEST_END = Duration.ofSeconds(5);
-    private static final Duration AFTER_INTERRUPT = Duration.ofSeconds(1);
+    private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(5);
+    private static final Duration INTERRUPT_GRACE = Duration.ofSeconds(1);
 
     private final Clock clock;
     private final List<Thread> threads = new ArrayList<>();
     private final Map<Thread, Instant> busySince = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    /** What a thread repeats. It may wait as long as it likes, and ends when it is interrupted. */
-    interface Turn {
-        void take() throws InterruptedException;
+    /** One iteration of a thread's loop. It may block indefinitely, but must stop when it is interrupted. */
+    interface Task {
+        void runOnce() throws InterruptedException;
     }
 
     Workers(Clock clock) {
         this.clock = clock;
     }
 
-    synchronized void start(String name, Turn turn) {
-        Thread thread = new Thread(() -> repeat(turn), name);
+    synchronized void start(String name, Task task) {
+        Thread thread = new Thread(() -> repeat(task), name);
         thread.setDaemon(true);
         threads.add(thread);
         thread.start();
     }
 
-    private void repeat(Turn turn) {
+    private void repeat(Task task) {
         while (!closed) {
             try {
-                turn.take();
+                task.runOnce();
             } catch (InterruptedException e) {
                 return; // only close() interrupts
             }
         }
     }
 
-    /** Does the part of a turn that has to end soon. */
+    /** Runs the part of a task that has to finish promptly, and marks the thread as busy meanwhile. */
     void busy(Runnable work) {
         busySince.put(Thread.currentThread(), clock.instant());
         try {
@@ -55,7 +55,7 @@ final class Workers implements AutoCloseable {
         }
     }
 
-    /** Returns a thread that has been busy since before this time, with the time. */
+    /** Returns the name of a thread that has been busy since before the given time, and when it became busy. */
     Optional<Map.Entry<String, Instant>> busySinceBefore(Instant limit) {
         return busySince.entrySet().stream()
                 .filter(busy -> busy.getValue().isBefore(limit))
@@ -63,30 +63,30 @@ final class Workers implements AutoCloseable {
                 .findFirst();
     }
 
-    /** Whether every thread has ended. */
+    /** Whether every thread has terminated. */
     synchronized boolean atRest() {
         return threads.stream().noneMatch(Thread::isAlive);
     }
 
     /**
-     * Stops the threads; waits at most 5 s for the work that is in progress. It is interrupted only after that: an interrupted request may
-     * still have an effect, which no next process expects.
+     * Stops the threads. Work in progress gets 5 s to finish before it is interrupted, because an interrupted request
+     * may still take effect, which the next process would not expect.
      */
     @Override
     public synchronized void close() {
         closed = true;
         threads.stream().filter(thread -> !busySince.containsKey(thread)).forEach(Thread::interrupt);
         try {
-            join(LONGEST_END);
+            join(SHUTDOWN_GRACE);
             threads.forEach(Thread::interrupt);
-            join(AFTER_INTERRUPT);
+            join(INTERRUPT_GRACE);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void join(Duration longest) throws InterruptedException {
-        Instant deadline = Instant.now().plus(longest);
+    private void join(Duration timeout) throws InterruptedException {
+        Instant deadline = Instant.now().plus(timeout);
         for (Thread thread : threads) {
             thread.join(Math.max(1, Duration.between(Instant.now(), deadline).toMillis()));
         }

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import org.apache.zookeeper.KeeperException;
 
-/** Creates chroots as the super user. It never changes or deletes a znode that exists. */
+/** Creates chroots as the super user. Never changes or deletes an existing znode. */
 public final class Chroots {
     private static final Duration DEADLINE = Duration.ofSeconds(10);
 
@@ -18,15 +18,16 @@ public final class Chroots {
     /**
      * Creates a znode and its missing parents.
      *
-     * @param passwords that the server may have for its super user, the newest first
-     * @return Applied if the znode exists now. Any failure is a rejection, so that repairs go on until its retry
+     * @param passwords the super user passwords that the server may accept, newest first
+     * @return Applied if the znode now exists. Any failure is a rejection, so that repairs continue until the step is
+     *     retried
      */
     public static Outcome create(HostPort server, String path, List<String> passwords) {
         try (ServerSession session = ServerSession.open(server, passwords, System.nanoTime() + DEADLINE.toNanos())) {
             session.createWithParents(path);
             return new Outcome.Applied();
         } catch (KeeperException e) {
-            // A server without digest authentication ends each session that offers a password.
+            // A server without digest authentication closes every session that offers a password.
             return e.code() == KeeperException.Code.AUTHFAILED && !passwords.isEmpty()
                     ? create(server, path, List.of())
                     : rejected(path, KeeperErrors.describe(e));

@@ -10,8 +10,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * Parses the answer of a server to {@code conf}: its settings, the line "membership:", and the membership. It has no
- * side effects.
+ * Parses a server's response to {@code conf}, which consists of its settings, the line "membership:", and the
+ * membership.
  */
 final class ConfResponse {
     private static final String MEMBERSHIP = "membership:";
@@ -20,12 +20,12 @@ final class ConfResponse {
     private static final Pattern GROUP = Pattern.compile("(?m)^group\\.(\\d{1,9})=(\\d{1,9}(?::\\d{1,9})*)$");
     private static final Pattern WEIGHT = Pattern.compile("(?m)^weight\\.(\\d{1,9})=(\\d{1,9})$");
 
-    /** Keys that are measured and not configured: they would differ from one read to the next. */
+    /** Keys that are measurements rather than settings, and so change from one read to the next. */
     private static final Set<String> MEASURED = Set.of("dataDirSize", "dataLogSize");
 
     private ConfResponse() {}
 
-    /** Returns the key=value lines above the membership, by ZooKeeper's names. */
+    /** Returns the key=value lines above the membership, under ZooKeeper's own names. */
     static Map<String, String> settings(String conf) {
         Map<String, String> settings = new HashMap<>();
         SETTING.matcher(conf.substring(0, startOfMembership(conf)))
@@ -36,8 +36,8 @@ final class ConfResponse {
     }
 
     /**
-     * Returns the voters and observers, and which of them accept clients only with TLS; where votes are counted by
-     * groups, also the groups, and the weights that are not 1.
+     * Returns the voters and observers, and which of them accept only TLS clients. For a hierarchical quorum, the
+     * result also has the groups and every weight other than 1.
      */
     static Membership membership(String conf, long version) {
         String text = conf.substring(startOfMembership(conf));
@@ -65,7 +65,10 @@ final class ConfResponse {
         return new Membership(version, voters, observers, groups, weights, tlsOnly);
     }
 
-    /** Returns the answer of the only server with a membership, which it does not have if it runs, or once ran, in standalone mode. */
+    /**
+     * Adds a one-member membership to a response that has none. A server reports no membership if it runs, or once ran,
+     * in standalone mode.
+     */
     static String withMember(int id, String conf) {
         return MEMBER.matcher(conf).find()
                 ? conf

@@ -14,58 +14,61 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.zookeeper.KeeperException;
 
 /**
- * Reads the committed membership from {@code /zookeeper/config}, for a server of an adopted ensemble that does not allow {@code conf}. This
- * takes a session, and the creation of a session is a write, so an answer is used for a minute: the membership of such a server changes only
- * with its restart. Thread-safe.
+ * Reads the committed membership from {@code /zookeeper/config}, for adopted servers that do not allow {@code conf}.
+ * This needs a session, and creating a session is a write, so each result is cached for a minute. That is safe because
+ * such a server's membership changes only when it restarts. Thread-safe.
  */
 final class ConfigZnode {
-    /** What precedes the membership in an answer to {@code conf}. */
+    /** The text that precedes the membership in a {@code conf} response. */
     private static final String PREFIX = "membership: \n";
 
-    private static final Duration REMEMBERED = Duration.ofMinutes(1);
+    private static final Duration TTL = Duration.ofMinutes(1);
 
     private final Clock clock;
-    private final Map<HostPort, Answer> answers = new ConcurrentHashMap<>();
+    private final Map<HostPort, CacheEntry> cache = new ConcurrentHashMap<>();
 
     ConfigZnode(Clock clock) {
         this.clock = clock;
     }
 
-    private record Answer(String text, Instant at) {}
+    private record CacheEntry(String text, Instant at) {}
 
     /**
-     * Returns the membership in the form of {@code conf}.
+     * Returns the membership in the format of {@code conf}.
      *
-     * @param end the deadline, by {@link System#nanoTime}
-     * @throws IOException if the server does not answer in that time
+     * @param deadline the deadline, in terms of {@link System#nanoTime}
+     * @throws IOException if the server does not respond in time
      */
-    String read(HostPort server, long end) throws IOException {
+    String read(HostPort server, long deadline) throws IOException {
         Instant now = clock.instant();
-        answers.values().removeIf(answer -> now.isAfter(answer.at().plus(REMEMBERED)));
-        Answer known = answers.get(server);
-        if (known == null) {
-            known = new Answer(PREFIX + ask(server, end), now);
-            answers.put(server, known);
+        cache.values().removeIf(entry -> now.isAfter(entry.at().plus(TTL)));
+        CacheEntry cached = cache.get(server);
+        if (cached == null) {
+            cached = new CacheEntry(PREFIX + ask(server, deadline), now);
+            cache.put(server, cached);
         }
-        return known.text();
+        return cached.text();
     }
 
     /**
-     * Whether two servers have the same membership. Before its first reconfiguration, each has that of its own configuration file, which may write
-     * the addresses in another way: servers of an adopted ensemble do. A leader that once ran in standalone mode has none until then.
+     * Whether two servers have the same membership. Before the first reconfiguration, each server takes the membership
+     * from its own configuration file, and the files of adopted servers may spell the addresses differently. A leader
+     * that once ran in standalone mode has no membership until then.
      */
-    static boolean agree(byte[] one, byte[] other) {
-        return Arrays.equals(one, other)
-                || (isInitial(one)
-                        && isInitial(other)
-                        && (isNone(one) || isNone(other) || membership(one).equals(membership(other))));
+    static boolean agree(byte[] first, byte[] second) {
+        return Arrays.equals(first, second)
+                || (isInitial(first)
+                        && isInitial(second)
+                        && (isEmpty(first)
+                                || isEmpty(second)
+                                || membership(first).equals(membership(second))));
     }
 
     private static boolean isInitial(byte[] config) {
-        return isNone(config) || text(config).lines().anyMatch("version=0"::equals);
+        return isEmpty(config) || text(config).lines().anyMatch("version=0"::equals);
     }
 
-    private static boolean isNone(byte[] config) {
+    private static boolean isEmpty(byte[] config) {
         return config.length == 0;
     }
 
@@ -77,9 +80,9 @@ final class ConfigZnode {
         return new String(config, StandardCharsets.UTF_8);
     }
 
-    /** Returns the lines of the membership, and its version. */
-    static String ask(HostPort server, long end) throws IOException {
-        try (ServerSession session = ServerSession.open(server, List.of(), end)) {
+    /** Reads the membership lines and their version, bypassing the cache. */
+    static String ask(HostPort server, long deadline) throws IOException {
+        try (ServerSession session = ServerSession.open(server, List.of(), deadline)) {
             return text(session.config());
         } catch (KeeperException e) {
             throw new IOException("reading /zookeeper/config: " + KeeperErrors.describe(e), e);

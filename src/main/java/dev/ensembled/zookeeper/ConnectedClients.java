@@ -9,24 +9,24 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads the four-letter word {@code cons}. */
+/** Lists a server's clients with the four-letter word {@code cons}. */
 public final class ConnectedClients {
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /** A connection without a session is a four-letter word, such as our own. */
+    /** Matches only connections with a session. The others are four-letter words, such as our own. */
     private static final Pattern SESSION = Pattern.compile("^ /(\\S+):\\d+\\[.*[(,]sid=0x");
 
     private ConnectedClients() {}
 
     /**
-     * Returns the addresses of the clients that have a session at a port of a server, one for each session.
+     * Returns the client address of each session on one port of a server.
      *
-     * @throws RetryLaterException if the server does not answer, or does not allow {@code cons}
+     * @throws RetryLaterException if the server does not respond, or does not allow {@code cons}
      */
     public static List<String> of(HostPort port) {
         List<String> clients = new ArrayList<>();
         try {
-            FourLetterWords.read(port, "cons", PATIENCE, line -> {
+            FourLetterWords.read(port, "cons", TIMEOUT, line -> {
                 if (ServerResponses.isNotAllowed(line)) {
                     throw new RetryLaterException(port + " does not allow the four-letter word cons", null);
                 }

@@ -5,19 +5,21 @@ import java.util.Set;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 
-/** Explains a server's refusal of a request, by ZooKeeper's error code, with a remedy. */
+/** Explains a ZooKeeper error code, and suggests a remedy. */
 final class KeeperErrors {
     private static final Set<Code> NO_ANSWER =
             EnumSet.of(Code.CONNECTIONLOSS, Code.OPERATIONTIMEOUT, Code.REQUESTTIMEOUT, Code.SESSIONEXPIRED);
 
-    /** For a server that grants no session. It reports no reason to its clients, so this can only be a guess. */
+    /**
+     * The advice for a server that grants no session. The server gives its clients no reason, so this is only a guess.
+     */
     static final String NO_SESSION =
             "; a new session is a write that a quorum must sync to disk, so a slow disk or an overloaded server may be"
                     + " the cause. If the server rejected the session, its log says why";
 
     private KeeperErrors() {}
 
-    /** Whether the server answered at all. */
+    /** Whether the error is a response from the server, as opposed to a timeout or a lost connection. */
     static boolean isAnswer(KeeperException e) {
         return !NO_ANSWER.contains(e.code());
     }

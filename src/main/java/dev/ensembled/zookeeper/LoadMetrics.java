@@ -7,8 +7,9 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Collects a server's {@link Load} from the lines of {@code mntr}, as they arrive: the writes are reported for each top-level znode, so their
- * lines are summed and not kept. ZooKeeper's default metrics provider and the one for Prometheus name summaries differently.
+ * Collects a server's {@link Load} from the lines of {@code mntr} as they arrive. Writes are reported per top-level
+ * znode, so those lines are summed rather than kept. ZooKeeper's default metrics provider and its Prometheus provider
+ * name summaries differently.
  */
 final class LoadMetrics {
     private static final Pattern FILE_SIZE = Pattern.compile("(?m)^data(?:Dir|Log)Size=([0-9]{1,15})$");
@@ -29,7 +30,7 @@ final class LoadMetrics {
 
     private final Map<Metric, Long> values = new EnumMap<>(Metric.class);
 
-    /** Takes the line of the metric with this name. */
+    /** Adds one line of {@code mntr}. */
     void add(String name, String line) {
         Metric metric = metric(name);
         if (metric != Metric.OTHER) {
@@ -53,16 +54,20 @@ final class LoadMetrics {
     }
 
     private static Metric writes(String name) {
-        boolean ofDefaultProvider = name.endsWith("_write_per_namespace");
-        if (name.startsWith(ofDefaultProvider ? "zk_cnt_" : "zk_write_per_namespace_count{")) {
+        boolean isDefaultProvider = name.endsWith("_write_per_namespace");
+        if (name.startsWith(isDefaultProvider ? "zk_cnt_" : "zk_write_per_namespace_count{")) {
             return Metric.WRITES;
         }
-        return name.startsWith(ofDefaultProvider ? "zk_sum_" : "zk_write_per_namespace_sum{")
+        return name.startsWith(isDefaultProvider ? "zk_sum_" : "zk_write_per_namespace_sum{")
                 ? Metric.WRITE_BYTES
                 : Metric.OTHER;
     }
 
-    /** @param conf the server's answer to {@code conf}, which has the size of its files */
+    /**
+     * Returns the collected load.
+     *
+     * @param conf the server's response to {@code conf}, which has the size of its files
+     */
     Load load(String conf) {
         long fileBytes = FILE_SIZE
                 .matcher(conf)

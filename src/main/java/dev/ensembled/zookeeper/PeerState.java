@@ -6,8 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The value of {@code zk_peer_state}: the text that {@code QuorumPeer.getDetailedPeerState()} builds from three fields,
- * in 3.8 and 3.9 alike.
+ * The value of {@code zk_peer_state}, which {@code QuorumPeer.getDetailedPeerState()} builds from three fields, in both
+ * 3.8 and 3.9.
  *
  * <pre>SERVER STATE[ - ZAB STATE][ - SYNC MODE]</pre>
  *
@@ -15,30 +15,27 @@ import java.util.regex.Pattern;
  *   <li>The server state is looking, following, leading or observing.
  *   <li>The ZAB state is discovery, synchronization or broadcast; election is not printed. A server that is looking is
  *       always in election.
- *   <li>The sync mode is diff, snap or trunc; none is not printed. It is the mode of the last synchronization as a
- *       learner, until the next synchronization ends: a server whose synchronization broke and that leads next reports
- *       {@code leading - broadcast - diff} for as long as it leads. The sync mode does not show whether the server
- *       serves.
- *   <li>The fields are put into lower case by the rules of the server's own language, so that a server with a Turkish
- *       locale reports {@code followıng}.
+ *   <li>The sync mode is diff, snap or trunc; none is not printed. It is left over from the server's last sync as a
+ *       learner until the next sync completes. A server whose sync was interrupted and that then becomes the leader
+ *       therefore reports {@code leading - broadcast - diff} for as long as it leads. The sync mode does not show
+ *       whether the server is serving.
+ *   <li>The fields are lowercased in the server's locale, so a server with a Turkish locale reports {@code followıng}.
  * </ul>
  *
- * <p>{@code PeerStateTest} compares this class with the classes of both versions, and {@code ready.sh} with this class.
+ * <p>{@code PeerStateTest} checks this class against both ZooKeeper versions, and {@code ready.sh} against this class.
  *
- * @param role the role of the server in the quorum; empty while it is looking for a leader
- * @param broadcasts whether its ZAB state is broadcast, which means that it serves
+ * @param role the server's role in the quorum; empty while it is looking for a leader
+ * @param broadcasts whether the ZAB state is broadcast, which means that the server is serving
  */
 record PeerState(Optional<Role> role, boolean broadcasts) {
     private static final Pattern TEXT = Pattern.compile("(looking|following|leading|observing)"
             + "(?: - (discovery|synchronization|broadcast)(?: - (?!discovery|synchronization|broadcast)\\w+)?"
             + "| - (?:diff|snap|trunc))?");
 
-    /**
-     * The characters that a letter i without a dot becomes, by the character sets of the server and of this process.
-     */
+    /** The characters that a dotless i may arrive as, depending on the charsets of the server and of this process. */
     private static final Pattern DOTLESS = Pattern.compile("[\u0131\ufffd?]");
 
-    /** Parses the text; empty if it is not a state of ZooKeeper, or if its fields contradict each other. */
+    /** Parses the text; empty if it is not a ZooKeeper peer state, or if its fields contradict each other. */
     static Optional<PeerState> of(String text) {
         Matcher state = TEXT.matcher(DOTLESS.matcher(text).replaceAll("i"));
         if (!state.matches()) {

@@ -6,11 +6,12 @@ import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * Compresses while an ensemble is down. Data that does not compress is the slowest to compress, so after a write that was not at least halved,
- * the following ones are stored as they are. The same writes always yield the same bytes; they should be large.
+ * A gzip stream that favors speed, because it runs while an ensemble is down. Incompressible data is the slowest to
+ * compress, so after a write that did not shrink by half, the next writes are stored uncompressed. The same writes
+ * always yield the same bytes. Writes should be large.
  */
 final class QuickGzip extends GZIPOutputStream {
-    /** How many bytes are stored before the next attempt. */
+    /** How many bytes are stored uncompressed before compression is tried again. */
     private static final int PAUSE = 2 * 1024 * 1024;
 
     private long toStore;
@@ -22,7 +23,7 @@ final class QuickGzip extends GZIPOutputStream {
 
     @Override
     public synchronized void write(byte[] bytes, int offset, int length) throws IOException {
-        // Without this, a new level would take effect only after these bytes.
+        // Without a flush, a new compression level would take effect only after these bytes.
         flush();
         long before = def.getBytesWritten();
         super.write(bytes, offset, length);

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 
-/** The request to a leader that changes one membership into another. It has no side effects. */
+/** A reconfig request that takes the ensemble from one membership to the next. */
 sealed interface ReconfigRequest {
 
-    /** A change by the servers that join, leave, or change their role or their client port. */
+    /** Lists only the servers that join, leave, or change their role or client port. */
     record Incremental(List<String> joining, List<String> leaving) implements ReconfigRequest {
         public Incremental {
             joining = List.copyOf(joining);
@@ -19,7 +19,7 @@ sealed interface ReconfigRequest {
         }
     }
 
-    /** A change by the whole new membership. */
+    /** Lists the whole new membership. */
     record Whole(List<String> members) implements ReconfigRequest {
         public Whole {
             members = List.copyOf(members);
@@ -27,8 +27,8 @@ sealed interface ReconfigRequest {
     }
 
     /**
-     * Returns an incremental change where the majority decides before and after, because it need not repeat the
-     * addresses of servers that do not change; ZooKeeper refuses incremental changes where votes are counted by groups.
+     * Returns an incremental request if both memberships use a majority quorum, because it need not repeat the
+     * addresses of unchanged servers. ZooKeeper rejects incremental requests for a hierarchical quorum.
      */
     static ReconfigRequest of(Membership from, Membership to, IntFunction<Endpoint> endpoints) {
         if (!from.groups().isEmpty() || !to.groups().isEmpty()) {
@@ -48,8 +48,8 @@ sealed interface ReconfigRequest {
     }
 
     /**
-     * Removes groups and weights of servers that do not vote. In a group, they make ZooKeeper's parser fail, or raise
-     * the number of votes that the group needs. A weight without any group makes ZooKeeper look for groups.
+     * Removes the groups and weights of non-voting servers. A non-voter in a group makes ZooKeeper's parser fail, or
+     * raises the number of votes that the group needs. A weight without any group makes ZooKeeper expect groups.
      */
     private static Membership withoutStaleCounts(Membership membership) {
         Map<Integer, Integer> groups = new HashMap<>(membership.groups());

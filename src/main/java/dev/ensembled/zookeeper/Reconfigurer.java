@@ -13,24 +13,24 @@ import java.util.function.IntFunction;
 import org.apache.zookeeper.KeeperException;
 
 /**
- * Changes the committed membership, with the ZooKeeper client as the super user.
+ * Changes the committed membership through the ZooKeeper client, as the super user.
  *
  * <ol>
- *   <li>Opens a session at the leader and at no other server: a follower may report that the connection was lost
- *       although the change was committed.
- *   <li>Offers each password of the super user; while passwords are rotated, a server may still have the previous
- *       password. Logs in by SASL, too, if the server requires it.
- *   <li>Requests the change, with the precondition that the committed membership still has the version of {@code from}.
+ *   <li>Opens a session on the leader only, because a follower may report a lost connection even though the change was
+ *       committed.
+ *   <li>Offers every super user password, because a server may still have the previous one during a rotation. Also
+ *       authenticates with SASL if the server requires it.
+ *   <li>Requests the change, on the condition that the committed membership still has the version of {@code from}.
  *   <li>Closes the session.
  * </ol>
  *
- * <p>Measured with 3.9.5 on loopback: when a synced server gets a vote or is removed from the membership, no client is
- * interrupted. A server that changes between voter and observer closes the connections of its clients and serves again
- * 0.05 to 0.15 s later; a leader that is demoted hands off within 0.2 s, and every server closes the connections of its
- * clients. Sessions survive both.
+ * <p>Measured with 3.9.5 on loopback: no client is interrupted when a synced server gets a vote or is removed from the
+ * membership. A server that switches between voter and observer disconnects its clients, and serves again 0.05 to 0.15
+ * s later. A demoted leader hands off within 0.2 s, and every server disconnects its clients. Sessions survive in both
+ * cases.
  *
- * <p>A call takes no longer than the deadline, plus at most one second to close the session. This class keeps no state
- * and is thread-safe. No password is written to a message or a log.
+ * <p>A call takes no longer than the deadline, plus at most one second to close the session. This class is stateless
+ * and thread-safe. Passwords never appear in messages or logs.
  */
 public final class Reconfigurer {
 
@@ -48,37 +48,37 @@ public final class Reconfigurer {
     /**
      * Requests the reconfiguration from the leader.
      *
-     * @param from the membership that is committed now
-     * @param to the wanted membership; its version is ignored
-     * @param endpoints the address of each server of {@code to}, by its id
-     * @param passwords the passwords of the super user, the newest first
-     * @return {@link Outcome.Applied} if it was committed, {@link Outcome.Stale} if another membership than
-     *     {@code from} is committed, {@link Outcome.Blocked} if the leader refused it or granted no session
-     * @throws RetryLaterException if it is not known whether it was committed
+     * @param from the currently committed membership
+     * @param to the desired membership; its version is ignored
+     * @param endpoints the address of each server in {@code to}, by server id
+     * @param passwords the super user's passwords, newest first
+     * @return {@link Outcome.Applied} if the change was committed, {@link Outcome.Stale} if the committed membership is
+     *     no longer {@code from}, {@link Outcome.Blocked} if the leader rejected the change or granted no session
+     * @throws RetryLaterException if it is unknown whether the change was committed
      */
     public Outcome reconfigure(
             HostPort leader, Membership from, Membership to, IntFunction<Endpoint> endpoints, List<String> passwords) {
         if (from.sameAs(to) && from.tlsOnly().equals(to.tlsOnly())) {
             return new Outcome.Applied();
         }
-        long end = System.nanoTime() + deadline.toNanos();
+        long deadlineNanos = System.nanoTime() + deadline.toNanos();
         ReconfigRequest change = ReconfigRequest.of(from, to, endpoints);
-        try (ServerSession session = ServerSession.open(leader, passwords, end)) {
+        try (ServerSession session = ServerSession.open(leader, passwords, deadlineNanos)) {
             session.reconfigure(change, from.version());
             return new Outcome.Applied();
         } catch (KeeperException e) {
-            return refusal(leader, from, e);
+            return outcomeOf(leader, from, e);
         } catch (IOException e) {
             return blocked("no session at the leader " + leader + ": " + e.getMessage()
                     + ". The request is retried; if it keeps failing while the server is running, restart the server"
                     + " manually: after a reconfiguration, a leader may stop committing (ZOOKEEPER-4708)");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw unknown(leader, "interrupted", e);
+            throw resultUnknown(leader, "interrupted", e);
         }
     }
 
-    private static Outcome refusal(HostPort leader, Membership from, KeeperException e) {
+    private static Outcome outcomeOf(HostPort leader, Membership from, KeeperException e) {
         return switch (e.code()) {
             case BADVERSION ->
                 new Outcome.Stale(
@@ -101,7 +101,7 @@ public final class Reconfigurer {
                 blocked("the leader " + leader + " rejected the new membership as invalid: see its log for the reason");
             case UNIMPLEMENTED ->
                 blocked("the leader " + leader + " runs in standalone mode: set standaloneEnabled=false");
-            default -> throw unknown(leader, e.code().name(), e);
+            default -> throw resultUnknown(leader, e.code().name(), e);
         };
     }
 
@@ -109,7 +109,7 @@ public final class Reconfigurer {
         return new Outcome.Blocked(Gate.RECONFIGURATION, reason);
     }
 
-    private static RetryLaterException unknown(HostPort leader, String reason, Exception cause) {
+    private static RetryLaterException resultUnknown(HostPort leader, String reason, Exception cause) {
         return new RetryLaterException(
                 "reconfiguration by the leader " + leader + " ended with " + reason
                         + ", result unknown: the committed configuration is read again",

@@ -12,15 +12,16 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
 
 /**
- * The znode that the sanity test writes, with its parents, as one session sees them. Other users may read them, and
- * nothing else: a server that does not accept the password yet can still be read through, and no ACL stops the super
- * user. A session restricts znodes only if it can still write them afterwards; it checks that by a multi transaction,
- * in which one operation creates a restricted znode and the next one writes it.
+ * The sanity test's znode and its parents, accessed through one session. They are read-only for other users: a server
+ * that does not accept the password yet can still read them, and no ACL stops the super user.
+ *
+ * <p>A session restricts a znode only if it can still write to it afterwards. It checks that with a multi transaction,
+ * which creates a restricted znode and then writes to it.
  */
 final class SanityZnode {
-    // Not List.of: the client calls contains(null), which List.of refuses with an exception.
+    // Not List.of, which throws when the client calls contains(null).
     private static final List<ACL> READ_ONLY = Collections.singletonList(new ACL(Perms.READ, Ids.ANYONE_ID_UNSAFE));
-    private static final byte[] NOTHING = new byte[0];
+    private static final byte[] NO_DATA = new byte[0];
     private static final int ANY_VERSION = -1;
 
     private final ZooKeeper client;
@@ -31,60 +32,67 @@ final class SanityZnode {
         this.path = path;
     }
 
-    /** Writes a value, creates the znode and its parents where they are missing, and restricts open znodes. */
+    /**
+     * Writes a value. Creates the znode and its parents if they are missing, and restricts any that have an open ACL.
+     */
     void put(byte[] value) throws KeeperException, InterruptedException {
         try {
             client.setData(path, value, ANY_VERSION);
         } catch (KeeperException.NoNodeException e) {
-            make(value);
+            createMissing(value);
             client.setData(path, value, ANY_VERSION);
         }
-        close();
+        restrict();
     }
 
-    private void make(byte[] value) throws KeeperException, InterruptedException {
+    private void createMissing(byte[] value) throws KeeperException, InterruptedException {
         List<String> missing = new ArrayList<>();
-        for (String each : fromTheTop()) {
-            if (client.exists(each, false) == null) {
-                missing.add(each);
+        for (String znode : pathsFromRoot()) {
+            if (client.exists(znode, false) == null) {
+                missing.add(znode);
             }
         }
         try {
-            make(missing, value, READ_ONLY);
+            createMissing(missing, value, READ_ONLY);
         } catch (KeeperException.NoAuthException e) {
-            make(missing, value, Ids.OPEN_ACL_UNSAFE);
+            createMissing(missing, value, Ids.OPEN_ACL_UNSAFE);
         }
     }
 
-    private void make(List<String> missing, byte[] value, List<ACL> acl) throws KeeperException, InterruptedException {
+    private void createMissing(List<String> missing, byte[] value, List<ACL> acl)
+            throws KeeperException, InterruptedException {
         List<Op> all = new ArrayList<>();
-        missing.forEach(each -> all.add(Op.create(each, NOTHING, acl, CreateMode.PERSISTENT)));
+        missing.forEach(znode -> all.add(Op.create(znode, NO_DATA, acl, CreateMode.PERSISTENT)));
         all.add(Op.setData(path, value, ANY_VERSION));
         try {
             client.multi(all);
         } catch (KeeperException.NodeExistsException e) {
-            // Another client created it first, which is equally good.
+            // A different client created it first, which is fine.
             return;
         }
     }
 
-    /** Restricts znodes that were created open, by an earlier version or in a session without the super user. */
-    private void close() throws KeeperException, InterruptedException {
+    /**
+     * Restricts znodes that were created with an open ACL, by an earlier version or in a session without the super
+     * user.
+     */
+    private void restrict() throws KeeperException, InterruptedException {
         List<String> open = new ArrayList<>();
         try {
-            for (String each : fromTheTop()) {
-                if (!client.getACL(each, null).equals(READ_ONLY)) {
-                    open.add(each);
+            for (String znode : pathsFromRoot()) {
+                if (!client.getACL(znode, null).equals(READ_ONLY)) {
+                    open.add(znode);
                 }
             }
             if (!open.isEmpty()) {
                 requireSuperUser();
             }
-            for (String each : open) {
-                client.setACL(each, READ_ONLY, ANY_VERSION);
+            for (String znode : open) {
+                client.setACL(znode, READ_ONLY, ANY_VERSION);
             }
         } catch (KeeperException.NoAuthException e) {
-            // Another server, or this server after its restart, will let ensembled restrict them.
+            // Not the super user here. A later test restricts the znodes, through a different server or after this one
+            // restarts.
             return;
         }
     }
@@ -92,8 +100,8 @@ final class SanityZnode {
     private void requireSuperUser() throws KeeperException, InterruptedException {
         String trial = path + ".trial";
         client.multi(List.of(
-                Op.create(trial, NOTHING, READ_ONLY, CreateMode.PERSISTENT),
-                Op.setData(trial, NOTHING, ANY_VERSION),
+                Op.create(trial, NO_DATA, READ_ONLY, CreateMode.PERSISTENT),
+                Op.setData(trial, NO_DATA, ANY_VERSION),
                 Op.delete(trial, ANY_VERSION)));
     }
 
@@ -101,7 +109,7 @@ final class SanityZnode {
         return client.getData(path, false, null);
     }
 
-    private List<String> fromTheTop() {
+    private List<String> pathsFromRoot() {
         List<String> all = new ArrayList<>();
         for (int slash = path.indexOf('/', 1); slash > 0; slash = path.indexOf('/', slash + 1)) {
             all.add(path.substring(0, slash));

@@ -13,9 +13,9 @@ import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.server.auth.DigestLoginModule;
 
 /**
- * A login of ensembled by SASL, for one session. The ZooKeeper client finds user and password only by a name, in the one configuration that a JVM
- * has for all logins. So each login gets a name of its own there, for as long as its session exists; all other names are looked up where they were
- * before. Without such a login, the configuration is left alone.
+ * A SASL login for one of ensembled's sessions. The ZooKeeper client looks up credentials by name in the JVM-wide JAAS
+ * configuration, so each login registers a unique name there for the life of its session. All other names are delegated
+ * to the previous configuration. The JAAS configuration is left alone until the first login.
  */
 final class SaslLogin implements AutoCloseable {
     private static final Map<String, AppConfigurationEntry> OPEN = new ConcurrentHashMap<>();
@@ -26,7 +26,7 @@ final class SaslLogin implements AutoCloseable {
     /**
      * Creates a login.
      *
-     * @param password the password of the super user, from which that of this login follows
+     * @param password the super user's password, from which this login's password is derived
      */
     SaslLogin(String password) {
         OPEN.put(
@@ -38,13 +38,13 @@ final class SaslLogin implements AutoCloseable {
         Logins.install();
     }
 
-    /** Makes a ZooKeeper client log in. */
+    /** Configures a ZooKeeper client to use this login. */
     void configure(ZKClientConfig config) {
         config.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, "true");
         config.setProperty(ZKClientConfig.LOGIN_CONTEXT_NAME_KEY, name);
-        // DIGEST-MD5 does not use the name of the server, and a reverse lookup of its address can take seconds.
+        // DIGEST-MD5 does not use the server's name, and a reverse lookup of its address can take seconds.
         config.setProperty(ZKClientConfig.ZK_SASL_CLIENT_CANONICALIZE_HOSTNAME, "false");
-        // FIPS does not approve of DIGEST-MD5.
+        // DIGEST-MD5 is not FIPS-approved.
         config.setProperty("zookeeper.fips-mode", "false");
     }
 
@@ -53,26 +53,26 @@ final class SaslLogin implements AutoCloseable {
         OPEN.remove(name);
     }
 
-    /** The configuration of the JVM, with the open logins of ensembled in addition. */
+    /** The JVM's JAAS configuration, extended with ensembled's open logins. */
     private static final class Logins extends Configuration {
-        private final Optional<Configuration> others;
+        private final Optional<Configuration> delegate;
 
-        private Logins(Optional<Configuration> others) {
-            this.others = others;
+        private Logins(Optional<Configuration> delegate) {
+            this.delegate = delegate;
         }
 
         static synchronized void install() {
-            Optional<Configuration> present = present();
-            if (present.filter(Logins.class::isInstance).isEmpty()) {
-                Configuration.setConfiguration(new Logins(present));
+            Optional<Configuration> current = current();
+            if (current.filter(Logins.class::isInstance).isEmpty()) {
+                Configuration.setConfiguration(new Logins(current));
             }
         }
 
-        private static Optional<Configuration> present() {
+        private static Optional<Configuration> current() {
             try {
                 return Optional.of(Configuration.getConfiguration());
             } catch (SecurityException e) {
-                // There is no file with logins, as usual.
+                // There is no JAAS file, which is the usual case.
                 return Optional.empty();
             }
         }
@@ -82,12 +82,13 @@ final class SaslLogin implements AutoCloseable {
             AppConfigurationEntry entry = OPEN.get(name);
             return entry != null
                     ? new AppConfigurationEntry[] {entry}
-                    : others.map(all -> all.getAppConfigurationEntry(name)).orElse(null);
+                    : delegate.map(configuration -> configuration.getAppConfigurationEntry(name))
+                            .orElse(null);
         }
 
         @Override
         public void refresh() {
-            others.ifPresent(Configuration::refresh);
+            delegate.ifPresent(Configuration::refresh);
         }
     }
 }

@@ -17,39 +17,40 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * The numbers that ZooKeeper appends to the names of sequential children: it counts how many children a znode has ever had. A znode that is
- * created again counts from 0, and no request sets the counter, so it is advanced by creating and deleting a child. That is done for every znode
- * whose counter is behind the backup, since nothing tells whether its deleted children were sequential.
+ * Restores the counters from which ZooKeeper numbers sequential children. A counter is the number of children that a
+ * znode has ever had. A recreated znode starts again at 0, and no request can set the counter, so it is advanced by
+ * creating and deleting a child. This is done for every znode whose counter is behind the backup, because nothing shows
+ * whether its deleted children were sequential.
  *
- * <p>One object is for one restore.
+ * <p>Use one instance per restore.
  */
 final class SequenceNumbers {
-    private static final int AT_ONCE = 500;
+    private static final int BATCH_SIZE = 500;
 
-    /** Of the paths in one request, which must stay well below jute.maxbuffer. */
-    private static final int CHARACTERS = 100_000;
+    /** Limits the total length of the paths in one request, which must stay well below jute.maxbuffer. */
+    private static final int MAX_PATH_CHARACTERS = 100_000;
 
-    /** Each number costs two operations. */
-    private static final int MOST = 200_000;
+    /** The most that a counter is advanced by, because each number costs two operations. */
+    private static final int MAX_ADVANCE = 200_000;
 
-    private static final Set<Code> REFUSED =
+    private static final Set<Code> REJECTED =
             EnumSet.of(Code.NOAUTH, Code.QUOTAEXCEEDED, Code.NODEEXISTS, Code.NOCHILDRENFOREPHEMERALS);
 
     private final ZooKeeper client;
     private final boolean write;
     private final Consumer<String> advanced;
     private final Consumer<String> leftBehind;
-    /** The last znode and those above it: more of their children may follow. */
+    /** The last znode and its ancestors, any of which may still get more children. */
     private final Deque<Counter> open = new ArrayDeque<>();
 
-    /** The counter of a znode in the backup, and in the ensemble with the children that are restored. */
+    /** A znode from the backup, with its live counter, which includes the children restored so far. */
     private static final class Counter {
         private final StoredZnode stored;
-        private long today;
+        private long live;
 
-        Counter(StoredZnode stored, long today) {
+        Counter(StoredZnode stored, long live) {
             this.stored = stored;
-            this.today = today;
+            this.live = live;
         }
     }
 
@@ -57,8 +58,8 @@ final class SequenceNumbers {
      * Creates an instance.
      *
      * @param write false for a plan, which only reports
-     * @param advanced is told each znode whose counter is advanced
-     * @param leftBehind is told each znode whose counter cannot be advanced
+     * @param advanced called with each znode whose counter is advanced
+     * @param leftBehind called with each znode whose counter cannot be advanced
      */
     SequenceNumbers(ZooKeeper client, boolean write, Consumer<String> advanced, Consumer<String> leftBehind) {
         this.client = client;
@@ -67,19 +68,19 @@ final class SequenceNumbers {
         this.leftBehind = leftBehind;
     }
 
-    /** Takes the next znode in the order of the snapshot, after it was created if it was missing. */
+    /** Processes the next znode in snapshot order. Call this after creating the znode, if it was missing. */
     void next(Entry entry) throws KeeperException, InterruptedException {
         String path = entry.stored().path();
         while (!open.isEmpty() && !path.startsWith(open.peek().stored.childPrefix())) {
             restore(open.pop());
         }
         if (!open.isEmpty() && !entry.exists() && entry.written() == Code.OK) {
-            open.peek().today++;
+            open.peek().live++;
         }
         open.push(new Counter(entry.stored(), entry.exists() ? counter(entry.stat()) : 0));
     }
 
-    /** Ends the restore, after its last znode. */
+    /** Advances the remaining counters. Call this after the last znode. */
     void end() throws KeeperException, InterruptedException {
         while (!open.isEmpty()) {
             restore(open.pop());
@@ -88,33 +89,33 @@ final class SequenceNumbers {
 
     private void restore(Counter counter) throws KeeperException, InterruptedException {
         StoredZnode stored = counter.stored;
-        long behind = stored.counter() - counter.today;
+        long behind = stored.counter() - counter.live;
         if (behind <= 0) {
             return;
         }
         try {
-            if (behind > MOST) {
+            if (behind > MAX_ADVANCE) {
                 leftBehind.accept(stored.path());
             } else {
-                useUp(stored, write ? behind : 0);
+                advance(stored, write ? behind : 0);
                 advanced.accept(stored.path());
             }
         } catch (KeeperException e) {
-            if (REFUSED.contains(e.code())) {
+            if (REJECTED.contains(e.code())) {
                 leftBehind.accept(stored.path() + " (" + e.code() + ")");
             } else if (e.code() != Code.NONODE) {
-                // A znode that is gone, as an empty container soon is, has no counter.
+                // A deleted znode, such as an empty container, has no counter to advance.
                 throw e;
             }
         }
     }
 
-    private void useUp(StoredZnode parent, long numbers) throws KeeperException, InterruptedException {
+    private void advance(StoredZnode parent, long numbers) throws KeeperException, InterruptedException {
         String child = parent.childPrefix() + "ensembled-restore";
-        int atOnce = Math.max(1, Math.min(AT_ONCE, CHARACTERS / (2 * child.length())));
-        for (long left = numbers; left > 0; left -= atOnce) {
+        int batchSize = Math.max(1, Math.min(BATCH_SIZE, MAX_PATH_CHARACTERS / (2 * child.length())));
+        for (long remaining = numbers; remaining > 0; remaining -= batchSize) {
             List<Op> pairs = new ArrayList<>();
-            for (long pair = Math.min(left, atOnce); pair > 0; pair--) {
+            for (long pair = Math.min(remaining, batchSize); pair > 0; pair--) {
                 pairs.add(Op.create(child, null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
                 pairs.add(Op.delete(child, -1));
             }
@@ -122,7 +123,10 @@ final class SequenceNumbers {
         }
     }
 
-    /** A server reports twice the number of children ever created, less those that there are; that may overflow. */
+    /**
+     * A server reports cversion as twice the number of children ever created, minus the current number. The value may
+     * overflow.
+     */
     private static long counter(Stat stat) {
         return Integer.toUnsignedLong(stat.getCversion() + stat.getNumChildren()) / 2;
     }

@@ -17,13 +17,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * How a server is configured that ensembled does not manage. Its answers have only a part of that, so its process and its files are read.
+ * The configuration of a server that ensembled does not manage. The server's responses reveal only part of it, so its
+ * process and files are read too.
  *
- * @param version of ZooKeeper
- * @param options of its JVM, in their order
- * @param settings of zoo.cfg, and the system properties that ZooKeeper makes of such settings; without the membership
- * @param membership the lines {@code server.N=...}, {@code group.N=...} and {@code weight.N=...} of the committed membership
- * @param loginModules the classes by which clients log in; without the rest of their file, which has passwords
+ * @param version the ZooKeeper version
+ * @param options the JVM options, in order
+ * @param settings the settings from zoo.cfg and the equivalent system properties, without the membership
+ * @param membership the lines {@code server.N=...}, {@code group.N=...} and {@code weight.N=...} of the committed
+ *     membership
+ * @param loginModules the JAAS login module classes; the rest of the JAAS file is left out because it has passwords
  */
 public record ServerDescription(
         String version,
@@ -31,10 +33,10 @@ public record ServerDescription(
         Map<String, String> settings,
         List<String> membership,
         Set<String> loginModules) {
-    /** The option with the file by which clients log in. */
+    /** The JVM option that names the JAAS file. */
     public static final String LOGIN_FILE = "-Djava.security.auth.login.config=";
 
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Pattern VERSION = Pattern.compile("Zookeeper version: (\\d+\\.\\d+\\.\\d+)");
     private static final Pattern MAIN_CLASS = Pattern.compile("org\\.apache\\.zookeeper\\.server\\.[\\w.]+");
     private static final Pattern MEMBERSHIP = Pattern.compile("(server|group|weight)\\..*");
@@ -43,7 +45,10 @@ public record ServerDescription(
             Pattern.compile("([\\w.$]+)\\s+(?:required|requisite|sufficient|optional)\\b", Pattern.CASE_INSENSITIVE);
     private static final String VARIABLES = "ensembled-variables";
 
-    /** Prints the arguments of all processes, and then the options that each JVM reads from variables, before its arguments. */
+    /**
+     * Prints the arguments of all processes, followed by the options that a JVM reads from the environment before its
+     * arguments.
+     */
     private static final String PROCESSES =
             "cat /proc/[0-9]*/cmdline; printf '%s\\0' " + VARIABLES + " $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS";
 
@@ -56,30 +61,35 @@ public record ServerDescription(
         loginModules = Set.copyOf(loginModules);
     }
 
-    /** Runs programs in the container of a server. */
+    /** Runs commands in a server's container. */
     @FunctionalInterface
     public interface Container {
-        /** Returns what a command writes; it may fail in part. */
+        /** Returns a command's output, even if the command partly failed. */
         String output(String... command) throws IOException;
     }
 
     /**
-     * Asks a server, and reads how it was started.
+     * Queries a server, and reads how it was started.
      *
-     * @throws IOException if the server does not answer, or not as a ZooKeeper server does
+     * @throws IOException if the server does not respond, or is not a ZooKeeper server
      */
     public static ServerDescription read(HostPort client, Container container) throws IOException {
-        Matcher version = VERSION.matcher(FourLetterWords.ask(client, "srvr", PATIENCE));
+        Matcher version = VERSION.matcher(FourLetterWords.ask(client, "srvr", TIMEOUT));
         if (!version.find()) {
             throw new IOException("the answer to srvr has no version of ZooKeeper");
         }
-        String committed = ConfigZnode.ask(client, System.nanoTime() + PATIENCE.toNanos());
+        String committed = ConfigZnode.ask(client, System.nanoTime() + TIMEOUT.toNanos());
         return of(version.group(1), committed, container);
     }
 
-    /** @param committed the content of {@code /zookeeper/config}; without members if the server once ran in standalone mode */
+    /**
+     * Describes a server from its process and files.
+     *
+     * @param committed the content of {@code /zookeeper/config}, which has no members if the server once ran in
+     *     standalone mode
+     */
     static ServerDescription of(String version, String committed, Container container) throws IOException {
-        // Each text ends with this character.
+        // Each argument is terminated by a NUL character.
         List<String> arguments = List.of(container.output("sh", "-c", PROCESSES).split("\0", -1));
         int main = arguments.stream()
                 .filter(MAIN_CLASS.asMatchPredicate())
@@ -94,7 +104,7 @@ public record ServerDescription(
         Map<String, String> members = file.containsKey(MEMBERSHIP_FILE)
                 ? properties(container.output("cat", file.get(MEMBERSHIP_FILE)))
                 : file;
-        Predicate<String> ofMembership = MEMBERSHIP.asMatchPredicate();
+        Predicate<String> isMembership = MEMBERSHIP.asMatchPredicate();
         List<String> options =
                 new ArrayList<>(arguments.subList(arguments.lastIndexOf(VARIABLES) + 1, arguments.size()));
         options.removeIf(String::isEmpty);
@@ -105,12 +115,12 @@ public record ServerDescription(
                 .filter(Matcher::matches)
                 .forEach(property -> settings.put(property.group(1), property.group(2)));
         settings.putAll(file);
-        settings.keySet().removeIf(ofMembership);
-        List<String> membership = committed.lines().filter(ofMembership).toList();
+        settings.keySet().removeIf(isMembership);
+        List<String> membership = committed.lines().filter(isMembership).toList();
         if (membership.isEmpty()) {
             membership = members.entrySet().stream()
                     .map(line -> line.getKey() + "=" + line.getValue())
-                    .filter(ofMembership)
+                    .filter(isMembership)
                     .toList();
         }
         return new ServerDescription(
@@ -123,7 +133,7 @@ public record ServerDescription(
 
     private static Set<String> loginModules(List<String> options, Container container) throws IOException {
         Optional<String> file = last(options, LOGIN_FILE);
-        // A second equals sign makes the JVM read no other file.
+        // A second equals sign tells the JVM to read only this file.
         String text = file.isPresent() ? container.output("cat", file.get().replaceFirst("^=", "")) : "";
         return LOGIN_MODULE
                 .matcher(text.replaceAll("(?s)/\\*.*?\\*/|//[^\n]*", ""))
@@ -132,7 +142,7 @@ public record ServerDescription(
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** A server in standalone mode becomes the only member of an ensemble. It need not have an id yet. */
+    /** A standalone server becomes the only member of an ensemble. It may not have an id yet. */
     private static String standalone(Map<String, String> settings, Container container) throws IOException {
         String id = container.output(
                 "sh", "-c", "cat \"$0/myid\" 2>/dev/null || echo 1", settings.getOrDefault("dataDir", ""));
@@ -148,15 +158,15 @@ public record ServerDescription(
         return trimmed;
     }
 
-    /** The last value of a JVM option that begins like this, which is the one that counts. */
-    public Optional<String> option(String beginning) {
-        return last(options, beginning);
+    /** Returns the value of the last JVM option with this prefix, which is the one that takes effect. */
+    public Optional<String> option(String prefix) {
+        return last(options, prefix);
     }
 
-    private static Optional<String> last(List<String> options, String beginning) {
+    private static Optional<String> last(List<String> options, String prefix) {
         return options.stream()
-                .filter(option -> option.startsWith(beginning))
+                .filter(option -> option.startsWith(prefix))
                 .reduce((first, last) -> last)
-                .map(option -> option.substring(beginning.length()));
+                .map(option -> option.substring(prefix.length()));
     }
 }

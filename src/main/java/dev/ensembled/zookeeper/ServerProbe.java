@@ -25,21 +25,20 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Reads the state of servers by the four-letter words {@code mntr}, {@code srvr} and {@code conf}. It opens no session,
- * because the creation of a session is a write, and needs a quorum. {@code conf} is read instead of {@code /zookeeper/config}: it prints
- * the committed membership that the server uses, with its version.
+ * Reads the state of servers with the four-letter words {@code mntr}, {@code srvr} and {@code conf}. It avoids opening
+ * a session, because creating one is a write and needs a quorum. {@code conf} is used instead of {@code
+ * /zookeeper/config}: it prints the committed membership that the server uses, with its version.
  *
- * <p>One server takes at most two seconds, and so do many servers at once. A server that cannot be read in that time,
- * or whose answers cannot be used, is {@link Server.Unknown}, with a text that says what to do. This class is
+ * <p>Probing takes at most two seconds, for one server or for many at once. A server that cannot be read in that time,
+ * or whose responses are unusable, is {@link Server.Unknown}, with a message that says what to do. This class is
  * thread-safe.
  */
 public final class ServerProbe implements AutoCloseable {
-    private static final Duration ONE_SERVER = Duration.ofSeconds(2);
+    private static final Duration SERVER_TIMEOUT = Duration.ofSeconds(2);
     /**
-     * A little more than the time for one server, so that the reason of that server is reported and not only the
-     * timeout.
+     * Slightly longer than one server's timeout, so that the server's own error is reported rather than this timeout.
      */
-    private static final Duration ALL_SERVERS = ONE_SERVER.plusMillis(250);
+    private static final Duration TOTAL_TIMEOUT = SERVER_TIMEOUT.plusMillis(250);
 
     private static final int THREADS = 32;
 
@@ -68,20 +67,21 @@ public final class ServerProbe implements AutoCloseable {
         return askAll(Map.of(0, server)).get(0);
     }
 
-    /** Reads the state of all servers at the same time; the result has an entry for each key. */
+    /** Reads the state of all servers in parallel; the result has an entry for each key. */
     public Map<Integer, Server> askAll(Map<Integer, HostPort> servers) {
-        long end = System.nanoTime() + ALL_SERVERS.toNanos();
-        Optional<Integer> only = servers.size() == 1 ? servers.keySet().stream().findFirst() : Optional.empty();
-        Map<Integer, Future<Server>> asked = new TreeMap<>();
-        servers.forEach((id, address) -> asked.put(id, pool.submit(() -> read(address, only))));
+        long deadline = System.nanoTime() + TOTAL_TIMEOUT.toNanos();
+        Optional<Integer> soleId =
+                servers.size() == 1 ? servers.keySet().stream().findFirst() : Optional.empty();
+        Map<Integer, Future<Server>> pending = new TreeMap<>();
+        servers.forEach((id, address) -> pending.put(id, pool.submit(() -> read(address, soleId))));
         Map<Integer, Server> answers = new TreeMap<>();
-        asked.forEach((id, answer) -> answers.put(id, await(answer, end, servers.get(id))));
+        pending.forEach((id, answer) -> answers.put(id, await(answer, deadline, servers.get(id))));
         return answers;
     }
 
-    private static Server await(Future<Server> answer, long end, HostPort address) {
+    private static Server await(Future<Server> answer, long deadline, HostPort address) {
         try {
-            return answer.get(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS);
+            return answer.get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             answer.cancel(true);
             return noResponse(address);
@@ -94,14 +94,18 @@ public final class ServerProbe implements AutoCloseable {
         }
     }
 
-    /** @param only the id of the server if there is no other one */
-    private Server read(HostPort address, Optional<Integer> only) {
-        long end = System.nanoTime() + ONE_SERVER.toNanos();
+    /**
+     * Reads one server.
+     *
+     * @param soleId the server's id, if it is the only server
+     */
+    private Server read(HostPort address, Optional<Integer> soleId) {
+        long deadline = System.nanoTime() + SERVER_TIMEOUT.toNanos();
         try {
             LoadMetrics metrics = new LoadMetrics();
-            String mntr = FourLetterWords.ask(address, "mntr", until(end), line -> {
+            String mntr = FourLetterWords.ask(address, "mntr", until(deadline), line -> {
                 int tab = line.indexOf('\t');
-                // A line that is no metric is a refusal, or comes from another kind of server.
+                // A line that is not a metric is an error message, or comes from something other than ZooKeeper.
                 if (tab < 0) {
                     return true;
                 }
@@ -109,7 +113,7 @@ public final class ServerProbe implements AutoCloseable {
                 metrics.add(name, line);
                 return ServerResponses.isNeeded(name);
             });
-            if (only.isPresent()) {
+            if (soleId.isPresent()) {
                 mntr = ServerResponses.asLeader(mntr);
             }
             Optional<Server> unusable = ServerResponses.unusable(mntr);
@@ -117,20 +121,20 @@ public final class ServerProbe implements AutoCloseable {
                 return unusable.get();
             }
             Instant now = clock.instant();
-            String srvr = FourLetterWords.ask(address, "srvr", until(end));
-            if (only.isPresent()) {
+            String srvr = FourLetterWords.ask(address, "srvr", until(deadline));
+            if (soleId.isPresent()) {
                 srvr = ServerResponses.asLeader(srvr);
             }
             Optional<Server> decided = ServerResponses.decidedBy(mntr, srvr);
             if (decided.isPresent()) {
                 return decided.get();
             }
-            String conf = FourLetterWords.ask(address, "conf", until(end));
+            String conf = FourLetterWords.ask(address, "conf", until(deadline));
             if (ServerResponses.isNotAllowed(conf)) {
-                conf = configZnode.read(address, end);
+                conf = configZnode.read(address, deadline);
             }
-            if (only.isPresent()) {
-                conf = ConfResponse.withMember(only.get(), conf);
+            if (soleId.isPresent()) {
+                conf = ConfResponse.withMember(soleId.get(), conf);
             }
             Load load = metrics.load(conf);
             Server server = ServerResponses.serving(mntr, srvr, conf, now);
@@ -151,7 +155,10 @@ public final class ServerProbe implements AutoCloseable {
         }
     }
 
-    /** Only a refused connection proves that nothing listens. The JDK has no exception of its own for an unreachable network. */
+    /**
+     * Only a refused connection proves that nothing listens. The JDK has no specific exception for an unreachable
+     * network.
+     */
     static Server disconnected(HostPort address, SocketException e) {
         String reason = String.valueOf(e.getMessage());
         if (reason.startsWith("Connection refused")) {
@@ -160,7 +167,7 @@ public final class ServerProbe implements AutoCloseable {
         if (e instanceof ConnectException || reason.endsWith("unreachable")) {
             return new Server.Unknown(address + " is unreachable: " + reason + "; check the network");
         }
-        // An answer that the server sent before it closed the connection is lost with the reset that follows our
+        // If the server responded before it closed the connection, the response is lost in the reset that follows our
         // request.
         return new Server.Unknown("connection closed without a response (" + reason + ")", Server.Failure.TURNED_AWAY);
     }
@@ -176,24 +183,24 @@ public final class ServerProbe implements AutoCloseable {
 
     private static Server noResponse(HostPort address) {
         return new Server.Unknown(
-                "no response from " + address + " within " + ONE_SERVER.toSeconds()
+                "no response from " + address + " within " + SERVER_TIMEOUT.toSeconds()
                         + " s: the server may be paused, overloaded or disconnected; check its process and its node",
                 Server.Failure.NO_RESPONSE);
     }
 
-    private static Duration until(long end) {
-        return Duration.ofNanos(end - System.nanoTime());
+    private static Duration until(long deadline) {
+        return Duration.ofNanos(deadline - System.nanoTime());
     }
 
-    /** Ends the threads; reads that are in progress end within their deadline. */
+    /** Stops the threads; reads in progress finish within their deadline. */
     @Override
     public void close() {
         pool.shutdownNow();
     }
 
     /**
-     * Keeps {@code since} the same from one read to the next while a server stays in its role. It is computed from an
-     * uptime, so each read would move it by some milliseconds, and each change of the status is a write.
+     * Keeps {@code since} stable across reads while a server stays in its role. The value is computed from an uptime,
+     * so every read would shift it by a few milliseconds, and every change to the status costs a write.
      */
     private static final class SteadySince {
         private static final int MAX_SERVERS = 10_000;
@@ -211,7 +218,7 @@ public final class ServerProbe implements AutoCloseable {
             Server.Serving before = last.get(address);
             boolean same = before != null
                     && before.role() == now.role()
-                    && (ServerResponses.isOf35(now.version())
+                    && (ServerResponses.isVersion35(now.version())
                             || Duration.between(before.since(), now.since())
                                             .abs()
                                             .compareTo(JITTER)

@@ -13,32 +13,31 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Converts the answers of a server to {@code mntr}, {@code srvr} and {@code conf} into a {@link Server}. It has no side
+ * Converts a server's responses to {@code mntr}, {@code srvr} and {@code conf} into a {@link Server}, without side
  * effects.
  *
- * <p>Real servers of the versions 3.9.5 and 3.8.6 answer as follows:
+ * <p>Real 3.9.5 and 3.8.6 servers behave as follows:
  *
  * <ul>
- *   <li>From the moment that the client port is bound until the server has synced with a leader, and again after the
- *       loss of a quorum, the server answers every command except {@code ruok} with one line, "This ZooKeeper instance
- *       is not currently serving requests". {@code zk_peer_state} is therefore seen in another state than broadcast
- *       only for an instant.
- *   <li>A leader that is started with {@code zookeeper.leaderServes=no} gives that answer for as long as it leads. A
- *       server that gives it may therefore still be needed by the others.
- *   <li>{@code zk_uptime} counts milliseconds from the moment when the server took its role, and not from the start of
- *       the process: it starts again with each election. The leader's {@code zk_leader_uptime} starts about 0.15 s
- *       later, when its quorum has synced.
- *   <li>{@code conf} ends with the committed membership: a {@code server.N} line for each member and {@code version=}
- *       in hexadecimal, without a line end. The version of a new ensemble is that of its first epoch, 100000000.
- *   <li>A server that is not in the membership, because it starts with a blank disk or was removed, follows without a
- *       vote: it reports "following - broadcast", whatever it was started as, and prints the membership without itself.
- *   <li>{@code zk_synced_followers} counts every synced learner that follows, and therefore also a server that was
- *       removed from the membership and still follows; {@code zk_synced_non_voting_followers} counts the followers
- *       among them that have no vote.
- *   <li>An ensemble of one server with {@code standaloneEnabled=false} reports "leading - broadcast" like any leader.
- *   <li>Version 3.5, which an ensemble may have when it is adopted, reports neither {@code zk_peer_state} nor {@code zk_uptime}. It
- *       answers {@code mntr} only while it serves, as the others do.
- *   <li>A command that is not allowed is answered by "... is not executed because it is not in the whitelist."
+ *   <li>From binding the client port until it has synced with a leader, and again after losing the quorum, a server
+ *       answers every command except {@code ruok} with one line: "This ZooKeeper instance is not currently serving
+ *       requests". A {@code zk_peer_state} other than broadcast is therefore visible only for an instant.
+ *   <li>A leader that is started with {@code zookeeper.leaderServes=no} gives that response for as long as it leads.
+ *       The other servers may therefore still need a server that gives it.
+ *   <li>{@code zk_uptime} counts milliseconds since the server took its role, not since the process started, so it
+ *       resets with each election. The leader's {@code zk_leader_uptime} starts about 0.15 s later, when its quorum has
+ *       synced.
+ *   <li>{@code conf} ends with the committed membership: a {@code server.N} line for each member, and {@code version=}
+ *       in hexadecimal without a line terminator. A new ensemble has the version of its first epoch, 100000000.
+ *   <li>A server that is not in the membership, because it started with a blank disk or was removed, follows without a
+ *       vote. It reports "following - broadcast" whichever role it was started in, and prints the membership without
+ *       itself.
+ *   <li>{@code zk_synced_followers} counts every synced follower, including one that was removed from the membership.
+ *       {@code zk_synced_non_voting_followers} counts those among them that have no vote.
+ *   <li>A single server with {@code standaloneEnabled=false} reports "leading - broadcast" like any leader.
+ *   <li>Version 3.5, which an adopted ensemble may run, reports neither {@code zk_peer_state} nor {@code zk_uptime}.
+ *       Like later versions, it answers {@code mntr} only while it is serving.
+ *   <li>A disallowed command gets the response "... is not executed because it is not in the whitelist."
  * </ul>
  */
 final class ServerResponses {
@@ -51,7 +50,7 @@ final class ServerResponses {
     private static final Pattern MODE = Pattern.compile("(?m)^Mode: ([\\w-]+)$");
     private static final Pattern CONFIG_VERSION = Pattern.compile("(?m)^version=([0-9a-f]{1,16})$");
 
-    /** What later versions report as {@code zk_peer_state} of a server that serves in a role. */
+    /** The {@code zk_peer_state} that versions after 3.5 report for a serving server, by role. */
     private static final Map<String, String> SERVING = Map.of(
             "leader", "leading - broadcast",
             "follower", "following - broadcast",
@@ -74,18 +73,24 @@ final class ServerResponses {
 
     private ServerResponses() {}
 
-    /** Whether a metric of {@code mntr} is read here. */
+    /** Whether this class uses the given {@code mntr} metric. */
     static boolean isNeeded(String metric) {
         return METRICS.contains(metric);
     }
 
-    /** Returns the answer of a server in standalone mode as that of the leader of an ensemble of one, which it is if there is no other server. */
-    static String asLeader(String answer) {
-        return answer.replace("\tstandalone\n", "\tleader\nzk_peer_state\tleading - broadcast\n")
+    /**
+     * Rewrites a standalone server's response to that of a one-member ensemble's leader, which is equivalent if there
+     * is no other server.
+     */
+    static String asLeader(String response) {
+        return response.replace("\tstandalone\n", "\tleader\nzk_peer_state\tleading - broadcast\n")
                 .replace("Mode: standalone\n", "Mode: leader\n");
     }
 
-    /** Returns why {@code mntr} cannot be used, whatever the other answers are; empty if it can be used. */
+    /**
+     * Returns an unknown state if the {@code mntr} response is unusable regardless of the other responses; otherwise
+     * empty.
+     */
     static Optional<Server> unusable(String mntr) {
         Optional<Server> refused = refusal("mntr", mntr);
         if (refused.isPresent() || mntr.contains(NOT_SERVING)) {
@@ -106,9 +111,9 @@ final class ServerResponses {
     }
 
     /**
-     * Returns the state that {@code mntr}, which must be usable, and {@code srvr} determine: a server that does not
-     * serve, which both must report, or a server whose answers contradict each other. Empty if the server serves, so
-     * that {@code conf} has to be read.
+     * Returns the state if a usable {@code mntr} response and the {@code srvr} response already determine it: either
+     * both report that the server is not serving, or they contradict each other. Returns empty if the server is
+     * serving, so that {@code conf} has to be read.
      */
     static Optional<Server> decidedBy(String mntr, String srvr) {
         Optional<Server> refused = refusal("srvr", srvr);
@@ -156,10 +161,10 @@ final class ServerResponses {
             return new Server.Unknown("contradictory responses: mntr and srvr report a serving server, conf reports"
                     + " not serving; read again in the next reconcile cycle");
         }
-        return refusal("conf", conf).orElseGet(() -> assembled(values(mntr), srvr, conf, now));
+        return refusal("conf", conf).orElseGet(() -> assemble(values(mntr), srvr, conf, now));
     }
 
-    private static Server assembled(Map<String, String> mntr, String srvr, String conf, Instant now) {
+    private static Server assemble(Map<String, String> mntr, String srvr, String conf, Instant now) {
         Matcher zxid = ZXID.matcher(srvr);
         Matcher mode = MODE.matcher(srvr);
         Matcher version = CONFIG_VERSION.matcher(conf);
@@ -192,16 +197,16 @@ final class ServerResponses {
                 ConfResponse.settings(conf));
     }
 
-    /** Whether a server refuses a command because its configuration does not allow it. */
-    static boolean isNotAllowed(String answer) {
-        return answer.contains(NOT_ALLOWED);
+    /** Whether the server rejected a command because it is not in the whitelist. */
+    static boolean isNotAllowed(String response) {
+        return response.contains(NOT_ALLOWED);
     }
 
-    private static Optional<Server> refusal(String word, String answer) {
-        if (isNotAllowed(answer)) {
+    private static Optional<Server> refusal(String word, String response) {
+        if (isNotAllowed(response)) {
             return unknown("command " + word + " is disabled: add it to 4lw.commands.whitelist");
         }
-        return answer.isBlank()
+        return response.isBlank()
                 ? Optional.of(new Server.Unknown(
                         "connection closed without a response to " + word, Server.Failure.TURNED_AWAY))
                 : Optional.empty();
@@ -221,7 +226,7 @@ final class ServerResponses {
     }
 
     private static Optional<Duration> uptime(Map<String, String> mntr) {
-        if (isOf35(mntr.getOrDefault("zk_version", ""))) {
+        if (isVersion35(mntr.getOrDefault("zk_version", ""))) {
             return Optional.of(Duration.ZERO);
         }
         String asLeader = mntr.get("zk_leader_uptime");
@@ -234,7 +239,7 @@ final class ServerResponses {
                 .orElse(0);
     }
 
-    /** With the metrics provider for Prometheus, every number has a fraction. */
+    /** Parses a metric value. With the Prometheus metrics provider, every number has a fractional part. */
     static Optional<Long> number(String text) {
         return text != null && NUMBER.matcher(text).matches()
                 ? Optional.of(new BigDecimal(text).longValue())
@@ -250,19 +255,19 @@ final class ServerResponses {
             }
         });
         String mode = values.getOrDefault("zk_server_state", "");
-        if (isOf35(values.getOrDefault("zk_version", "")) && SERVING.containsKey(mode)) {
+        if (isVersion35(values.getOrDefault("zk_version", "")) && SERVING.containsKey(mode)) {
             values.putIfAbsent("zk_peer_state", SERVING.get(mode));
         }
         return values;
     }
 
-    /** Whether a server has a version that does not report since when it has its role. */
-    static boolean isOf35(String version) {
+    /** Whether the version is 3.5, which does not report how long a server has had its role. */
+    static boolean isVersion35(String version) {
         return version.startsWith("3.5.");
     }
 
-    private static String excerpt(String answer) {
-        String printable = answer.replaceAll("[^\\p{Print}]+", " ").strip();
+    private static String excerpt(String response) {
+        String printable = response.replaceAll("[^\\p{Print}]+", " ").strip();
         return "\"" + (printable.length() > 80 ? printable.substring(0, 80) + "..." : printable) + "\"";
     }
 }

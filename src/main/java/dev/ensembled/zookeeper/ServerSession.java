@@ -22,34 +22,35 @@ import org.apache.zookeeper.admin.ZooKeeperAdmin;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.data.ACL;
 
-/** A session at exactly one server; every call in it ends by a common deadline. */
+/** A session on exactly one server. All of its calls share one deadline. */
 final class ServerSession implements AutoCloseable {
     private static final int SESSION_MILLIS = 4_000;
     private static final int CLOSE_MILLIS = 1_000;
-    private static final int LARGEST_ANSWER = 64 * 1024 * 1024;
+    private static final int MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
 
     private final ZooKeeperAdmin client;
     private final Optional<SaslLogin> login;
-    private final long end;
+    private final long deadline;
 
-    private ServerSession(ZooKeeperAdmin client, Optional<SaslLogin> login, long end) {
+    private ServerSession(ZooKeeperAdmin client, Optional<SaslLogin> login, long deadline) {
         this.client = client;
         this.login = login;
-        this.end = end;
+        this.deadline = deadline;
     }
 
     /**
-     * Opens a session as the super user. A server may serve only clients that log in by SASL; then ensembled does so, too.
+     * Opens a session as the super user. If the server serves only SASL-authenticated clients, the session also
+     * authenticates with SASL.
      *
-     * @param passwords that the super user may have, the newest first: while passwords are rotated, a server may still have the previous
-     *     one. It is not an error if none matches: operations that need the super user are then refused
-     * @param end the deadline for all calls of the session, by {@link System#nanoTime}
-     * @throws IOException if the server grants no session in that time
+     * @param passwords the possible super user passwords, newest first; during a rotation, a server may still have the
+     *     previous one. If none matches, the session still opens, but operations that need the super user are rejected
+     * @param deadline the deadline for all calls in the session, in terms of {@link System#nanoTime}
+     * @throws IOException if the server grants no session in time
      * @throws KeeperException if the server requires a login that ensembled does not have
      */
-    static ServerSession open(HostPort server, List<String> passwords, long end)
+    static ServerSession open(HostPort server, List<String> passwords, long deadline)
             throws IOException, InterruptedException, KeeperException {
-        ServerSession plain = connect(server, Optional.empty(), end);
+        ServerSession plain = connect(server, Optional.empty(), deadline);
         boolean served = false;
         try {
             plain.authenticate(passwords);
@@ -59,24 +60,24 @@ final class ServerSession implements AutoCloseable {
                 plain.close();
             }
         }
-        return served ? plain : openBySasl(server, passwords, end);
+        return served ? plain : openBySasl(server, passwords, deadline);
     }
 
     /**
-     * Logs in by SASL, as users do.
+     * Authenticates with SASL, as ordinary clients do, and closes the session again.
      *
      * @throws KeeperException if the server accepts none of the passwords
      */
-    static void logIn(HostPort server, List<String> passwords, long end)
+    static void logIn(HostPort server, List<String> passwords, long deadline)
             throws IOException, InterruptedException, KeeperException {
-        openBySasl(server, passwords, end).close();
+        openBySasl(server, passwords, deadline).close();
     }
 
-    /** A server ends a session with another password than its own, so each is tried in a session of its own. */
-    private static ServerSession openBySasl(HostPort server, List<String> passwords, long end)
+    /** A server closes a session that offers a wrong SASL password, so each password is tried in a new session. */
+    private static ServerSession openBySasl(HostPort server, List<String> passwords, long deadline)
             throws IOException, InterruptedException, KeeperException {
         for (String password : passwords) {
-            ServerSession session = connect(server, Optional.of(new SaslLogin(password)), end);
+            ServerSession session = connect(server, Optional.of(new SaslLogin(password)), deadline);
             if (session.client.getState().isAlive()) {
                 session.authenticate(passwords);
                 return session;
@@ -86,7 +87,7 @@ final class ServerSession implements AutoCloseable {
         throw KeeperException.create(Code.SESSIONCLOSEDREQUIRESASLAUTH);
     }
 
-    private static ServerSession connect(HostPort server, Optional<SaslLogin> login, long end)
+    private static ServerSession connect(HostPort server, Optional<SaslLogin> login, long deadline)
             throws IOException, InterruptedException {
         Set<KeeperState> awaited = login.isPresent()
                 ? EnumSet.of(KeeperState.SaslAuthenticated, KeeperState.AuthFailed)
@@ -97,10 +98,10 @@ final class ServerSession implements AutoCloseable {
                 connected.countDown();
             }
         };
-        ServerSession session = new ServerSession(client(server, login, watcher, end), login, end);
+        ServerSession session = new ServerSession(client(server, login, watcher, deadline), login, deadline);
         boolean open = false;
         try {
-            open = connected.await(millisUntil(end), TimeUnit.MILLISECONDS);
+            open = connected.await(millisUntil(deadline), TimeUnit.MILLISECONDS);
         } finally {
             if (!open) {
                 session.close();
@@ -112,31 +113,31 @@ final class ServerSession implements AutoCloseable {
         return session;
     }
 
-    private static ZooKeeperAdmin client(HostPort server, Optional<SaslLogin> login, Watcher watcher, long end)
+    private static ZooKeeperAdmin client(HostPort server, Optional<SaslLogin> login, Watcher watcher, long deadline)
             throws IOException {
         ZKClientConfig config = new ZKClientConfig();
         config.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, "false");
         // Without this timeout, a call waits forever for a server that does not answer.
-        config.setProperty(ZKClientConfig.ZOOKEEPER_REQUEST_TIMEOUT, Long.toString(Math.max(1, millisUntil(end))));
-        // The server decides what is too large: the jute.maxbuffer of the ensemble may be above the default of a
-        // client.
-        config.setProperty(ZKClientConfig.JUTE_MAXBUFFER, Integer.toString(LARGEST_ANSWER));
+        config.setProperty(ZKClientConfig.ZOOKEEPER_REQUEST_TIMEOUT, Long.toString(Math.max(1, millisUntil(deadline))));
+        // Let the server decide what is too large, because the ensemble's jute.maxbuffer may exceed the client's
+        // default.
+        config.setProperty(ZKClientConfig.JUTE_MAXBUFFER, Integer.toString(MAX_RESPONSE_BYTES));
         if (server.tls().isPresent()) {
             TlsConnections.configure(config, server.tls().get());
         }
         login.ifPresent(sasl -> sasl.configure(config));
         Thread thread = Thread.currentThread();
-        ClassLoader former = thread.getContextClassLoader();
-        // The threads of the client inherit it, and load the class of a login by it.
+        ClassLoader previous = thread.getContextClassLoader();
+        // The client's threads inherit this class loader, and use it to load the login module.
         thread.setContextClassLoader(ServerSession.class.getClassLoader());
         try {
             return new ZooKeeperAdmin(server.toString(), SESSION_MILLIS, watcher, config);
         } finally {
-            thread.setContextClassLoader(former);
+            thread.setContextClassLoader(previous);
         }
     }
 
-    /** Whether the server serves a client that has logged in as this one did; reported by the first request only. */
+    /** Whether the server accepts this session's authentication. A rejection shows only on the first request. */
     private boolean isServed() throws InterruptedException {
         try {
             client.exists("/", false);
@@ -146,7 +147,7 @@ final class ServerSession implements AutoCloseable {
         }
     }
 
-    /** Syncs the server with everything that the leader has committed. */
+    /** Waits until the server has caught up with everything that the leader has committed. */
     void sync(String path) throws KeeperException, InterruptedException, IOException {
         CountDownLatch done = new CountDownLatch(1);
         AtomicInteger code = new AtomicInteger();
@@ -155,7 +156,7 @@ final class ServerSession implements AutoCloseable {
             done.countDown();
         };
         client.sync(path, callback, null);
-        if (!done.await(millisUntil(end), TimeUnit.MILLISECONDS)) {
+        if (!done.await(millisUntil(deadline), TimeUnit.MILLISECONDS)) {
             throw new IOException("sync with the leader not completed before the deadline");
         }
         if (code.get() != Code.OK.intValue()) {
@@ -163,12 +164,15 @@ final class ServerSession implements AutoCloseable {
         }
     }
 
-    /** Returns the znode of the sanity test, to be written and read in this session. */
+    /** Returns the sanity test's znode, bound to this session. */
     SanityZnode znode(String path) {
         return new SanityZnode(client, path);
     }
 
-    /** Creates each missing znode of a path with the ACL of its parent: ZooKeeper inherits none, and a closed tree must stay closed. */
+    /**
+     * Creates each missing znode in a path with its parent's ACL. ZooKeeper does not inherit ACLs, and a restricted
+     * tree must stay restricted.
+     */
     void createWithParents(String path) throws KeeperException, InterruptedException {
         if (client.exists(path, false) != null) {
             return;
@@ -176,7 +180,8 @@ final class ServerSession implements AutoCloseable {
         String parent = path.substring(0, Math.max(1, path.lastIndexOf('/')));
         createWithParents(parent);
         List<ACL> acl = client.getACL(parent, null);
-        // A server hides digests from a session that may not change the ACL, and nobody could log in with a hidden one.
+        // A server masks digests for a session that may not change the ACL, and no password would match a masked
+        // digest.
         if (acl.stream()
                 .map(ACL::getId)
                 .anyMatch(id -> id.getScheme().equals("digest") && id.getId().endsWith(":x"))) {
@@ -185,12 +190,12 @@ final class ServerSession implements AutoCloseable {
         try {
             client.create(path, new byte[0], acl, CreateMode.PERSISTENT);
         } catch (KeeperException.NodeExistsException e) {
-            // A client created it first, which is equally good.
+            // A client created it first, which is fine.
             return;
         }
     }
 
-    /** Returns znodes of a backup, to be compared and written in this session. */
+    /** Returns a batch of znodes from a backup, to be compared and written in this session. */
     ZnodeBatch batch(List<StoredZnode> znodes) {
         return new ZnodeBatch(client, znodes);
     }
@@ -200,7 +205,7 @@ final class ServerSession implements AutoCloseable {
         return new SequenceNumbers(client, write, advanced, leftBehind);
     }
 
-    /** Returns how many znodes there are at a path and below it. */
+    /** Returns the number of znodes in a subtree, including its root. */
     long count(String path) throws KeeperException, InterruptedException {
         try {
             return client.getAllChildrenNumber(path) + 1L;
@@ -209,7 +214,7 @@ final class ServerSession implements AutoCloseable {
         }
     }
 
-    /** A server ignores a password of the super user that is not its own, so all of them may be offered. */
+    /** A server ignores a wrong super user password, so all passwords can be offered at once. */
     private void authenticate(List<String> passwords) {
         for (String password : passwords) {
             client.addAuthInfo("digest", ("super:" + password).getBytes(StandardCharsets.UTF_8));
@@ -224,18 +229,18 @@ final class ServerSession implements AutoCloseable {
     void reconfigure(ReconfigRequest change, long from) throws KeeperException, InterruptedException {
         if (change instanceof ReconfigRequest.Whole whole) {
             client.reconfigure(null, null, whole.members(), from, null);
-        } else if (change instanceof ReconfigRequest.Incremental some) {
-            client.reconfigure(some.joining(), some.leaving(), null, from, null);
+        } else if (change instanceof ReconfigRequest.Incremental incremental) {
+            client.reconfigure(incremental.joining(), incremental.leaving(), null, from, null);
         }
     }
 
-    /** Returns the committed membership as this server has it. */
+    /** Returns the committed membership as this server sees it. */
     byte[] config() throws KeeperException, InterruptedException {
         return client.getConfig(false, null);
     }
 
-    private static long millisUntil(long end) {
-        return Duration.ofNanos(end - System.nanoTime()).toMillis();
+    private static long millisUntil(long deadline) {
+        return Duration.ofNanos(deadline - System.nanoTime()).toMillis();
     }
 
     @Override

@@ -25,24 +25,28 @@ import org.apache.zookeeper.server.persistence.FileSnap;
 import org.apache.zookeeper.server.persistence.SnapStream;
 
 /**
- * A compressed snapshot without its sessions and their ephemeral znodes. A server that starts from it answers every earlier client with "session
- * expired" (docs/invariants.md, rule 15). The optional sections at the end are left out too, so that any server can read it.
+ * Streams a compressed snapshot without its sessions and their ephemeral znodes. A server that starts from it answers
+ * every earlier client with "session expired" (docs/invariants.md, rule 15). The optional trailing sections are dropped
+ * too, so that any server can read the result.
  *
- * <p>It is rewritten while it is read, one znode at a time, so the memory does not depend on its size. The same file always yields the same bytes.
- * The last of them are returned only after the whole file has passed its checks. Confined to one thread.
+ * <p>The snapshot is rewritten one znode at a time, so memory use does not depend on its size. The same file always
+ * yields the same bytes. The last bytes are returned only after the whole file has passed its checks. Not thread-safe.
  */
 public final class SessionlessSnapshot extends InputStream {
     private static final int BUFFER = 64 * 1024;
 
-    /** A checksum and the string "/" follow each section of the file. */
-    private static final int SEAL = Long.BYTES + Integer.BYTES + 1;
+    /** The size of the checksum and the string "/" that follow each section of the file. */
+    private static final int SEAL_BYTES = Long.BYTES + Integer.BYTES + 1;
 
-    /** A zxid, the version of the digest, and the digest of all znodes at that zxid. */
-    private static final int DIGEST = Long.BYTES + Integer.BYTES + Long.BYTES;
+    /** The size of the digest section: a zxid, the digest version, and the digest of all znodes at that zxid. */
+    private static final int DIGEST_BYTES = Long.BYTES + Integer.BYTES + Long.BYTES;
 
     private final InputStream file;
     private final ByteArrayOutputStream written = new ByteArrayOutputStream();
-    /** Sessions of servers with an id above 127. Other negative owners mark containers and TTL znodes. */
+    /**
+     * The sessions of servers with an id above 127, whose session ids are negative. Other negative owners mark
+     * containers and TTL znodes.
+     */
     private final Set<Long> negativeSessions = new HashSet<>();
 
     private InputStream ready = InputStream.nullInputStream();
@@ -53,7 +57,7 @@ public final class SessionlessSnapshot extends InputStream {
     private InputArchive in;
     private OutputArchive out;
 
-    /** Rewrites a part of the file, and returns the next one; null after the last. */
+    /** Rewrites one part of the file, and returns the next part; null after the last. */
     private interface Part {
         Part rewrite() throws IOException;
     }
@@ -61,7 +65,7 @@ public final class SessionlessSnapshot extends InputStream {
     /**
      * Creates a stream.
      *
-     * @param file is closed with this object
+     * @param file the original snapshot, which is closed with this stream
      */
     public SessionlessSnapshot(InputStream file) {
         this.file = file;
@@ -69,8 +73,8 @@ public final class SessionlessSnapshot extends InputStream {
 
     @Override
     public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+        byte[] single = new byte[1];
+        return read(single, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(single[0]);
     }
 
     @Override
@@ -91,7 +95,8 @@ public final class SessionlessSnapshot extends InputStream {
     private Part head() throws IOException {
         plain = new BufferedInputStream(new GZIPInputStream(file, BUFFER), BUFFER);
         source = new CheckedInputStream(plain, new Adler32());
-        in = new BinaryInputArchive(new DataInputStream(source), SnapshotZnodes.LARGEST, SnapshotZnodes.LARGEST);
+        in = new BinaryInputArchive(
+                new DataInputStream(source), SnapshotZnodes.MAX_RECORD_BYTES, SnapshotZnodes.MAX_RECORD_BYTES);
         target = new CheckedOutputStream(
                 new BufferedOutputStream(new QuickGzip(written, BUFFER), BUFFER), new Adler32());
         out = BinaryOutputArchive.getArchive(target);
@@ -115,8 +120,8 @@ public final class SessionlessSnapshot extends InputStream {
         return () -> acls(lists);
     }
 
-    private Part acls(int left) throws IOException {
-        if (left <= 0) {
+    private Part acls(int remaining) throws IOException {
+        if (remaining <= 0) {
             return this::znode;
         }
         out.writeLong(in.readLong("long"), "long");
@@ -127,10 +132,13 @@ public final class SessionlessSnapshot extends InputStream {
             acl.deserialize(in, "acl");
             acl.serialize(out, "acl");
         }
-        return () -> acls(left - 1);
+        return () -> acls(remaining - 1);
     }
 
-    /** A parent stays as it is: its stored cversion counts only the children that were created, so sequence numbers go on. */
+    /**
+     * Copies one znode, unless it is ephemeral. Its parent needs no change: the stored cversion counts only created
+     * children, so sequence numbers continue.
+     */
     private Part znode() throws IOException {
         String path = in.readString("path");
         if (SnapshotZnodes.END.equals(path)) {
@@ -154,17 +162,18 @@ public final class SessionlessSnapshot extends InputStream {
     }
 
     /**
-     * Two sections may follow, which only their sizes tell apart: the digest, and since version 3.9 the last zxid. A server goes by its own
-     * settings instead, and rejects a file with other sections than it expects. It accepts a file with none.
+     * Skips the two optional sections, which differ only in size: the digest and, since version 3.9, the last zxid. A
+     * server expects these sections according to its own settings, and rejects a file with different ones. It always
+     * accepts a file with none.
      */
     private Part tail() throws IOException {
-        for (int section : new int[] {DIGEST, Long.BYTES}) {
-            if (follows(section + SEAL)) {
+        for (int section : new int[] {DIGEST_BYTES, Long.BYTES}) {
+            if (hasRemaining(section + SEAL_BYTES)) {
                 source.readNBytes(section);
                 SnapStream.checkSealIntegrity(source, in);
             }
         }
-        if (follows(1)) {
+        if (hasRemaining(1)) {
             throw new IOException(
                     "the snapshot ends with a section that this version of ensembled does not know: upgrade ensembled");
         }
@@ -172,7 +181,7 @@ public final class SessionlessSnapshot extends InputStream {
         return null;
     }
 
-    private boolean follows(int bytes) throws IOException {
+    private boolean hasRemaining(int bytes) throws IOException {
         plain.mark(bytes);
         int found = plain.readNBytes(bytes).length;
         plain.reset();

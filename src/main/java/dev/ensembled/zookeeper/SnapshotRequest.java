@@ -25,18 +25,20 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 
 /**
- * Has a server write a snapshot of its data to its own disk, by the command {@code snapshot} of its AdminServer, which
- * exists from ZooKeeper 3.9 on.
+ * Makes a server write a snapshot to its own disk, with the AdminServer's {@code snapshot} command (ZooKeeper 3.9 and
+ * later).
  *
- * <p>A 3.9.5 server answers as follows: 200 with a header {@code last_zxid} and a JSON text when the snapshot is
- * written; but also 200, without that header, when the server does not serve or does not know the command. The command
- * requires a user with all permissions on "/": until "/" is protected by an ACL, that is any user that sends a
- * password, and always the super user. Two requests must be 0.3 s apart
- * ({@code zookeeper.admin.rateLimiterIntervalInMS}, which the server interprets as microseconds). The password is sent
- * without encryption if the AdminServer has no TLS. This class is thread-safe; no password is written to a message or a log.
+ * <p>A 3.9.5 server responds with 200, a {@code last_zxid} header and a JSON body once the snapshot is written. It also
+ * responds with 200, but without that header, if it is not serving or does not know the command. The command requires a
+ * user with all permissions on "/". The super user always qualifies, and so does any user that sends a password until
+ * an ACL protects "/". Two requests must be 0.3 s apart ({@code zookeeper.admin.rateLimiterIntervalInMS}, which the
+ * server interprets as microseconds).
+ *
+ * <p>The password is sent in plaintext if the AdminServer has no TLS. It never appears in messages or logs. This class
+ * is thread-safe.
  */
 public final class SnapshotRequest {
-    /** The port of an AdminServer unless {@code admin.serverPort} sets another. */
+    /** The AdminServer's port, unless {@code admin.serverPort} overrides it. */
     public static final int DEFAULT_PORT = 8080;
 
     private static final String OR_WITHOUT_SNAPSHOT =
@@ -58,9 +60,9 @@ public final class SnapshotRequest {
     }
 
     /**
-     * Creates an instance with other deadlines.
+     * Creates an instance with custom timeouts.
      *
-     * @param connect the time for the connection, with its TLS handshake
+     * @param connect the timeout for connecting, including the TLS handshake
      */
     SnapshotRequest(Duration connect, Duration deadline) {
         this.connect = connect;
@@ -70,19 +72,19 @@ public final class SnapshotRequest {
     /**
      * Requests a snapshot and waits until it is written.
      *
-     * @param adminServer host and {@code admin.serverPort}
-     * @param passwords the passwords of the super user, the newest first; the next one is tried if one is refused
-     * @return {@link Outcome.Applied} if it is written, {@link Outcome.Blocked} if the server cannot or may not write
-     *     it
+     * @param adminServer the server's host and {@code admin.serverPort}
+     * @param passwords the super user's passwords, newest first; if one is rejected, the next is tried
+     * @return {@link Outcome.Applied} if the snapshot was written, {@link Outcome.Blocked} if the server cannot or may
+     *     not write it
      * @throws RetryLaterException if the server did not finish in time
      */
     public Outcome take(HostPort adminServer, List<String> passwords) {
         Outcome outcome = blocked(adminServer, "no password of the super user is available");
         for (String password : passwords) {
             try {
-                HttpResponse<InputStream> answer = ask(client(adminServer), adminServer, password);
-                outcome = outcome(adminServer, answer);
-                if (!refusesPassword(answer.statusCode())) {
+                HttpResponse<InputStream> response = send(client(adminServer), adminServer, password);
+                outcome = outcome(adminServer, response);
+                if (!rejectsPassword(response.statusCode())) {
                     return outcome;
                 }
             } catch (HttpConnectTimeoutException | ConnectException e) {
@@ -108,7 +110,7 @@ public final class SnapshotRequest {
         return outcome;
     }
 
-    /** A client for one request: snapshots are rare, and each ensemble has its own authorities. */
+    /** Creates a client for a single request, because snapshots are rare and each ensemble has its own CAs. */
     private HttpClient client(HostPort adminServer) throws IOException {
         HttpClient.Builder client = HttpClient.newBuilder()
                 .connectTimeout(connect)
@@ -133,7 +135,7 @@ public final class SnapshotRequest {
     }
 
     /** The body is never read, because it may be of any length and adds nothing to the status and the headers. */
-    private HttpResponse<InputStream> ask(HttpClient client, HostPort adminServer, String password)
+    private HttpResponse<InputStream> send(HttpClient client, HostPort adminServer, String password)
             throws IOException, InterruptedException {
         String scheme = adminServer.tls().isPresent() ? "https" : "http";
         HttpRequest request = HttpRequest.newBuilder(
@@ -142,15 +144,15 @@ public final class SnapshotRequest {
                 .header("Authorization", "digest super:" + password)
                 .GET()
                 .build();
-        HttpResponse<InputStream> answer = client.send(request, BodyHandlers.ofInputStream());
-        answer.body().close();
-        return answer;
+        HttpResponse<InputStream> response = client.send(request, BodyHandlers.ofInputStream());
+        response.body().close();
+        return response;
     }
 
-    private static Outcome outcome(HostPort adminServer, HttpResponse<InputStream> answer) {
-        return switch (answer.statusCode()) {
+    private static Outcome outcome(HostPort adminServer, HttpResponse<InputStream> response) {
+        return switch (response.statusCode()) {
             case 200 ->
-                answer.headers().firstValue("last_zxid").isPresent()
+                response.headers().firstValue("last_zxid").isPresent()
                         ? new Outcome.Applied()
                         : blocked(
                                 adminServer,
@@ -174,12 +176,12 @@ public final class SnapshotRequest {
             default ->
                 blocked(
                         adminServer,
-                        "the server responded with HTTP status " + answer.statusCode()
+                        "the server responded with HTTP status " + response.statusCode()
                                 + ": see its log for the reason, and check its disk space");
         };
     }
 
-    private static boolean refusesPassword(int status) {
+    private static boolean rejectsPassword(int status) {
         return status == 401 || status == 403;
     }
 

@@ -25,16 +25,16 @@ import org.apache.zookeeper.server.persistence.FileSnap;
 import org.apache.zookeeper.server.persistence.SnapStream;
 
 /**
- * The znodes of a compressed snapshot, each parent before its children. ZooKeeper's own reader makes a whole tree of them, which would need as
- * much memory as a server has.
+ * Streams the znodes of a compressed snapshot, each parent before its children. ZooKeeper's own reader builds the whole
+ * tree, which would need as much memory as a server has.
  *
- * <p>Confined to one thread.
+ * <p>Not thread-safe.
  */
 final class SnapshotZnodes implements Closeable {
-    /** More than any server accepts from a client, whatever its jute.maxbuffer is. */
-    static final int LARGEST = 256 * 1024 * 1024;
+    /** A record size limit above what any server accepts from a client, whatever its jute.maxbuffer is. */
+    static final int MAX_RECORD_BYTES = 256 * 1024 * 1024;
 
-    /** The id of the ACL that gives everybody all rights; the snapshot does not list it. */
+    /** The id of the open ACL, which grants all permissions to everyone. The snapshot does not list it. */
     private static final long OPEN = -1;
 
     /** The path that follows the last znode. */
@@ -46,13 +46,13 @@ final class SnapshotZnodes implements Closeable {
     private boolean ended;
 
     /**
-     * Begins to read.
+     * Opens a snapshot and reads its header.
      *
-     * @param file is closed with this object
+     * @param file closed with this object
      */
     SnapshotZnodes(InputStream file) throws IOException {
         content = new CheckedInputStream(new BufferedInputStream(new GZIPInputStream(file)), new Adler32());
-        archive = new BinaryInputArchive(new DataInputStream(content), LARGEST, LARGEST);
+        archive = new BinaryInputArchive(new DataInputStream(content), MAX_RECORD_BYTES, MAX_RECORD_BYTES);
         FileHeader header = new FileHeader();
         header.deserialize(archive, "fileheader");
         if (header.getMagic() != FileSnap.SNAP_MAGIC) {
@@ -80,7 +80,7 @@ final class SnapshotZnodes implements Closeable {
     /**
      * Returns the next znode; empty at the end.
      *
-     * @throws IOException also if the file does not match a checksum, which is known at its end only
+     * @throws IOException also on a checksum mismatch, which is detected only at the end of the file
      */
     Optional<StoredZnode> next() throws IOException {
         if (ended) {
@@ -90,7 +90,7 @@ final class SnapshotZnodes implements Closeable {
         if (path.equals(END)) {
             ended = true;
             SnapStream.checkSealIntegrity(content, archive);
-            // The checks of the compression and of the destination are at the end of the file.
+            // Read to the end, where the gzip stream and the backup destination verify their checksums.
             content.transferTo(OutputStream.nullOutputStream());
             return Optional.empty();
         }
@@ -98,12 +98,12 @@ final class SnapshotZnodes implements Closeable {
         long acl = archive.readLong("acl");
         StatPersisted stat = new StatPersisted();
         stat.deserialize(archive, "statpersisted");
-        List<ACL> rights = acl == OPEN ? Ids.OPEN_ACL_UNSAFE : acls.get(acl);
-        if (rights == null) {
+        List<ACL> entries = acl == OPEN ? Ids.OPEN_ACL_UNSAFE : acls.get(acl);
+        if (entries == null) {
             throw new IOException("the snapshot has no ACL " + acl + ", which " + path + " needs");
         }
         return Optional.of(new StoredZnode(
-                path.isEmpty() ? "/" : path, data, rights, stat.getEphemeralOwner(), stat.getCversion()));
+                path.isEmpty() ? "/" : path, data, entries, stat.getEphemeralOwner(), stat.getCversion()));
     }
 
     @Override

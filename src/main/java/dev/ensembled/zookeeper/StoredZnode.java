@@ -8,15 +8,18 @@ import org.apache.zookeeper.server.EphemeralType;
 /**
  * A znode in a snapshot.
  *
- * @param data may be null, which ZooKeeper distinguishes from no bytes
- * @param owner the session to which it belongs, or a special value
- * @param counter how many children it has ever had, which is the number of its next sequential child
+ * @param data may be null, which ZooKeeper distinguishes from an empty array
+ * @param owner the owning session, or a special value for persistent, container and TTL znodes
+ * @param counter how many children the znode has ever had, which is the number of its next sequential child
  */
-@SuppressWarnings("ArrayRecordComponent") // Nothing compares znodes, and a copy of the data would cost as much again
+@SuppressWarnings("ArrayRecordComponent") // Znodes are never compared, and copying the data would double its memory
 record StoredZnode(String path, byte[] data, List<ACL> acl, long owner, long counter) {
     private static final long TTL = 0xff0000;
 
-    /** How it is created; {@link EphemeralType#get} decides by the settings of this process, and not by those of the server. */
+    /**
+     * Returns the create mode. {@link EphemeralType#get} is not used, because it depends on this process's settings
+     * rather than the server's.
+     */
     CreateMode mode() {
         if (owner == 0) {
             return CreateMode.PERSISTENT;
@@ -31,7 +34,7 @@ record StoredZnode(String path, byte[] data, List<ACL> acl, long owner, long cou
         return EphemeralType.TTL.getValue(owner);
     }
 
-    /** What the paths of all znodes below it begin with. */
+    /** Returns the path prefix of this znode's descendants. */
     String childPrefix() {
         return path.equals("/") ? path : path + "/";
     }

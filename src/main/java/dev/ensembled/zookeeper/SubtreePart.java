@@ -5,17 +5,17 @@ import java.util.Optional;
 import org.apache.zookeeper.common.PathUtils;
 
 /**
- * What is to be brought back.
+ * The subtree to restore, and how to restore it.
  *
- * @param path the znode at its top
+ * @param path the subtree's root
  * @param create whether missing znodes are created
- * @param overwrite whether those that differ are replaced
+ * @param overwrite whether znodes that differ are replaced
  */
 public record SubtreePart(String path, boolean create, boolean overwrite) {
-    /** ZooKeeper's own znodes, among them the membership, and those of the sanity test. */
+    /** ZooKeeper's own znodes, including the membership, and the sanity test's znodes. */
     static final List<String> RESERVED = List.of("/zookeeper", ZooKeeperSanityTest.ROOT);
 
-    /** Returns why this cannot be restored; empty if it can. */
+    /** Returns why this subtree cannot be restored; empty if it can. */
     public Optional<String> refusal() {
         try {
             PathUtils.validatePath(path);
@@ -31,8 +31,10 @@ public record SubtreePart(String path, boolean create, boolean overwrite) {
         return !isReserved(znode) && (path.equals("/") || znode.equals(path) || znode.startsWith(path + "/"));
     }
 
-    /** Whether a znode is above the path: it is created if it is missing, and otherwise left alone. */
-    boolean isBelow(String znode) {
+    /**
+     * Whether a znode is an ancestor of the subtree. An ancestor is created if it is missing, and otherwise left alone.
+     */
+    boolean hasAncestor(String znode) {
         return !znode.equals(path) && (znode.equals("/") || path.startsWith(znode + "/"));
     }
 

@@ -6,19 +6,19 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * How a part of a backup compares with an ensemble, and what was written.
+ * How a subtree of a backup compares with an ensemble, and what was written.
  *
- * @param total the number of znodes in that part; 0 while they are counted
+ * @param total the number of znodes in the subtree; 0 while they are being counted
  * @param compared how many of them have been compared
- * @param found what was found, by kind; kinds without znodes are absent
- * @param counters the znodes whose sequence counter is advanced, or would be. It is no {@link Finding}, because earlier command lines reject an
- *     unknown one
- * @param done whether nothing follows
- * @param error why it ended before all were compared, and what to do; null if it did not
+ * @param found the znodes by finding; findings without znodes are absent
+ * @param counters the znodes whose sequence counter was or would be advanced. This is not a {@link Finding}, because
+ *     older CLI versions reject an unknown finding
+ * @param done whether this is the final report
+ * @param error why the restore stopped early, and what to do; null if it did not
  */
 public record SubtreeReport(
         long total, long compared, Map<Finding, Found> found, Found counters, boolean done, String error) {
-    /** Before anything is known. */
+    /** The initial report, before anything is known. */
     public static final SubtreeReport NONE = new SubtreeReport(0, 0, null, null, false, null);
 
     public SubtreeReport {
@@ -26,9 +26,9 @@ public record SubtreeReport(
         counters = counters == null ? Found.NONE : counters;
     }
 
-    /** Returns this report as the last one, with the reason. */
-    public SubtreeReport failed(String why) {
-        return new SubtreeReport(total, compared, found, counters, true, why);
+    /** Returns this report as the final one, with an error. */
+    public SubtreeReport failed(String reason) {
+        return new SubtreeReport(total, compared, found, counters, true, reason);
     }
 
     /** Returns how many znodes were created or replaced. */
@@ -38,23 +38,23 @@ public record SubtreeReport(
     }
 
     /**
-     * Znodes of a kind.
+     * The znodes with one finding.
      *
      * @param first the first few paths
      */
     public record Found(long count, List<String> first) {
         static final Found NONE = new Found(0, List.of());
-        private static final int FIRST = 5;
+        private static final int MAX_PATHS = 5;
 
         public Found {
             first = first == null ? List.of() : List.copyOf(first);
         }
 
-        /** Returns these and one more. */
+        /** Returns a copy with one more znode. */
         Found and(String path) {
             return new Found(
                     count + 1,
-                    first.size() < FIRST
+                    first.size() < MAX_PATHS
                             ? Stream.concat(first.stream(), Stream.of(SafeText.of(path)))
                                     .toList()
                             : first);
@@ -82,7 +82,7 @@ public record SubtreeReport(
             this.text = text;
         }
 
-        /** Returns what it says about znodes, after their number. */
+        /** Returns the description that follows the number of znodes in a report. */
         public String text() {
             return text;
         }

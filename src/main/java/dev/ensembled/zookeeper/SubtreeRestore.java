@@ -20,21 +20,26 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 
 /**
- * Compares a part of a backup with a running ensemble, and brings back what is missing there.
+ * Compares a subtree of a backup with a running ensemble, and restores the missing znodes.
  *
  * <ol>
- *   <li>Read the snapshot to its end, which proves its checksum, and count the znodes of that part.
- *   <li>Read it again, and compare some znodes at a time with those of the ensemble, so that the memory does not depend on its size.
- *   <li>Write what is asked for, on the condition that it is still as it was compared.
- *   <li>Advance the sequence counter of a znode to that of the backup, after the last of its children.
+ *   <li>Read the whole snapshot, to verify its checksum and count the znodes in the subtree.
+ *   <li>Read it again, and compare the znodes with the ensemble's in batches, so that memory use does not depend on the
+ *       snapshot's size.
+ *   <li>Write the requested znodes, on the condition that they are unchanged since the comparison.
+ *   <li>After a znode's last child, advance its sequence counter to the value in the backup.
  * </ol>
  *
- * <p>Nothing is deleted. It can be repeated after it ended at any point: what was written is then as in the backup. One object is for one restore.
+ * <p>Nothing is deleted. An interrupted restore can be repeated, because the znodes that it wrote then match the
+ * backup. Use one instance per restore.
  */
 public final class SubtreeRestore {
-    private static final Duration CONNECT = Duration.ofSeconds(10);
-    /** Each is two requests, and a server holds its other clients back while it has more than 1000 (globalOutstandingLimit). */
-    private static final int BATCH = 400;
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+    /**
+     * Each znode takes two requests, and a server throttles its other clients above 1000 outstanding requests
+     * (globalOutstandingLimit).
+     */
+    private static final int BATCH_SIZE = 400;
 
     private static final int BATCH_BYTES = 4 * 1024 * 1024;
 
@@ -52,7 +57,7 @@ public final class SubtreeRestore {
     private long compared;
     private long inBoth;
 
-    /** Opens the snapshot, from its beginning each time. */
+    /** Opens the snapshot, from the beginning each time. */
     public interface Source {
         InputStream open() throws IOException;
     }
@@ -60,7 +65,7 @@ public final class SubtreeRestore {
     /**
      * Creates a restore.
      *
-     * @param progress is told how far it is after each part of the work
+     * @param progress called with a report after each batch
      */
     public SubtreeRestore(Source snapshot, SubtreePart part, Consumer<SubtreeReport> progress) {
         this.snapshot = snapshot;
@@ -69,21 +74,22 @@ public final class SubtreeRestore {
     }
 
     /**
-     * Carries it out.
+     * Runs the restore.
      *
-     * @param passwords of the super user, the newest first
-     * @throws IOException with a message for people
+     * @param passwords the super user's passwords, newest first
+     * @throws IOException with a message for the user
      */
     public SubtreeReport run(HostPort server, List<String> passwords) throws IOException, InterruptedException {
         total = count();
         if (total == 0) {
             throw new IOException("the backup has no znode " + part.path());
         }
-        try (ServerSession session = ServerSession.open(server, passwords, System.nanoTime() + CONNECT.toNanos())) {
+        try (ServerSession session =
+                ServerSession.open(server, passwords, System.nanoTime() + CONNECT_TIMEOUT.toNanos())) {
             session.sync(part.path());
-            long today = today(session);
+            long liveCount = liveCount(session);
             compareAll(session);
-            found.put(Finding.ONLY_TODAY, new Found(Math.max(0, today - inBoth), List.of()));
+            found.put(Finding.ONLY_TODAY, new Found(Math.max(0, liveCount - inBoth), List.of()));
             return report(true);
         } catch (KeeperException e) {
             throw new IOException(
@@ -109,11 +115,11 @@ public final class SubtreeRestore {
             int bytes = 0;
             for (Optional<StoredZnode> next = znodes.next(); next.isPresent(); next = znodes.next()) {
                 StoredZnode znode = next.get();
-                if (part.contains(znode.path()) || part.isBelow(znode.path())) {
+                if (part.contains(znode.path()) || part.hasAncestor(znode.path())) {
                     batch.add(znode);
                     bytes += znode.size();
                 }
-                if (batch.size() == BATCH || bytes > BATCH_BYTES) {
+                if (batch.size() == BATCH_SIZE || bytes > BATCH_BYTES) {
                     compare(session, batch, numbers);
                     batch.clear();
                     bytes = 0;
@@ -124,25 +130,25 @@ public final class SubtreeRestore {
         }
     }
 
-    private long today(ServerSession session) throws KeeperException, InterruptedException {
-        long today = session.count(part.path());
+    private long liveCount(ServerSession session) throws KeeperException, InterruptedException {
+        long liveCount = session.count(part.path());
         for (String reserved : SubtreePart.RESERVED) {
-            today -= part.path().equals("/") ? session.count(reserved) : 0;
+            liveCount -= part.path().equals("/") ? session.count(reserved) : 0;
         }
-        return today;
+        return liveCount;
     }
 
     private void compare(ServerSession session, List<StoredZnode> znodes, SequenceNumbers numbers)
             throws IOException, InterruptedException, KeeperException {
-        List<StoredZnode> lasting = new ArrayList<>();
+        List<StoredZnode> persistent = new ArrayList<>();
         for (StoredZnode znode : znodes) {
             if (znode.mode() == CreateMode.EPHEMERAL) {
                 add(Finding.OF_SESSIONS, znode.path());
             } else {
-                lasting.add(znode);
+                persistent.add(znode);
             }
         }
-        ZnodeBatch batch = session.batch(lasting);
+        ZnodeBatch batch = session.batch(persistent);
         batch.read();
         List<Entry> missing = new ArrayList<>();
         List<Entry> different = new ArrayList<>();
@@ -152,7 +158,7 @@ public final class SubtreeRestore {
                 missing.add(entry);
             } else if (part.contains(path)) {
                 inBoth++;
-                if (entry.belongsToSession()) {
+                if (entry.isEphemeral()) {
                     add(Finding.OF_SESSIONS, path);
                 } else if (entry.hasSameData() && entry.hasSameAcl()) {
                     add(Finding.SAME, path);
@@ -179,7 +185,7 @@ public final class SubtreeRestore {
         batch.create(missing, withTtl);
         if (missing.stream().anyMatch(entry -> entry.written() == Code.UNIMPLEMENTED)) {
             withTtl = false;
-            // Those below a znode that was not created failed, too
+            // The descendants of a znode that was not created have failed too.
             batch.create(
                     missing.stream().filter(entry -> entry.written() != Code.OK).toList(), false);
         }

@@ -20,22 +20,22 @@ import org.apache.zookeeper.common.ClientX509Util;
 import org.apache.zookeeper.common.X509Exception.SSLContextException;
 
 /**
- * Connections with TLS to ZooKeeper servers. The ZooKeeper client reads keys and certificates only from files, so they are written to the
- * directory for temporary files, where only this user can read them. The files of a server are written once, and its TLS sessions are
+ * TLS connections to ZooKeeper servers. The ZooKeeper client reads keys and certificates only from files, so they are
+ * written to temporary files that only this user can read. A server's files are written once, and its TLS sessions are
  * resumed. Thread-safe.
  *
- * <p>A tunnel through the API server to each pod's loopback port would need no certificate, but permission to connect into all
- * pods, and an API request for each look at a server.
+ * <p>A tunnel through the API server to each pod's loopback port would need no certificate. But it would need
+ * permission to connect to all pods, and an API request for every probe.
  */
 final class TlsConnections {
-    private static final int MOST_REMEMBERED = 2_000;
+    private static final int MAX_CACHE_SIZE = 2_000;
 
-    private static final Map<TlsAccess, Prepared> REMEMBERED = new LinkedHashMap<>(16, 0.75f, true) {
+    private static final Map<TlsAccess, Prepared> CACHE = new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1;
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<TlsAccess, Prepared> eldest) {
-            if (size() <= MOST_REMEMBERED) {
+            if (size() <= MAX_CACHE_SIZE) {
                 return false;
             }
             eldest.getValue().delete();
@@ -46,10 +46,10 @@ final class TlsConnections {
     private TlsConnections() {}
 
     /**
-     * Encrypts a connection.
+     * Starts TLS on a connection.
      *
-     * @param connected a connection to this server; closing the returned one closes it, too
-     * @throws IOException if the server presents another certificate than expected, or no TLS
+     * @param connected a socket that is connected to the server; closing the returned socket closes it too
+     * @throws IOException if the server presents an unexpected certificate, or does not speak TLS
      */
     static Socket over(Socket connected, HostPort server) throws IOException {
         SSLContext context = prepared(server.tls().orElseThrow()).context();
@@ -63,7 +63,7 @@ final class TlsConnections {
         }
     }
 
-    /** Makes a ZooKeeper client connect with TLS. */
+    /** Configures a ZooKeeper client to connect with TLS. */
     static void configure(ZKClientConfig config, TlsAccess access) throws IOException {
         config.setProperty(ZKClientConfig.SECURE_CLIENT, "true");
         config.setProperty(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, "org.apache.zookeeper.ClientCnxnSocketNetty");
@@ -71,17 +71,17 @@ final class TlsConnections {
     }
 
     private static Prepared prepared(TlsAccess access) throws IOException {
-        synchronized (REMEMBERED) {
-            Prepared known = REMEMBERED.get(access);
-            if (known == null) {
-                known = Prepared.of(access);
-                REMEMBERED.put(access, known);
+        synchronized (CACHE) {
+            Prepared cached = CACHE.get(access);
+            if (cached == null) {
+                cached = Prepared.of(access);
+                CACHE.put(access, cached);
             }
-            return known;
+            return cached;
         }
     }
 
-    /** The settings of the ZooKeeper client, which name the files, and the TLS context that it makes from them. */
+    /** The ZooKeeper client settings that name the files, and the TLS context that is built from them. */
     private record Prepared(Map<String, String> settings, SSLContext context) {
         private static final String KEY_STORE = "zookeeper.ssl.keyStore.location";
         private static final String TRUST_STORE = "zookeeper.ssl.trustStore.location";
@@ -92,10 +92,9 @@ final class TlsConnections {
             if (access.own().isPresent()) {
                 settings.put(KEY_STORE, write(".pem", access.own().get().getBytes(StandardCharsets.US_ASCII)));
             }
-            // Exactly the certificates of this server are accepted, and the connection is made to an address.
+            // The connection goes to an IP address, and the trust store has only this server's certificates.
             settings.put("zookeeper.ssl.hostnameVerification", "false");
-            // This enables TLS 1.3 and 1.2. By default the client offers only 1.2, and a server of 3.9.5 accepts only
-            // 1.3.
+            // This enables TLS 1.3 and 1.2. By default the client offers only 1.2, and a 3.9.5 server accepts only 1.3.
             settings.put("zookeeper.ssl.protocol", "TLSv1.3");
             ZKClientConfig config = new ZKClientConfig();
             settings.forEach(config::setProperty);
@@ -106,7 +105,7 @@ final class TlsConnections {
             }
         }
 
-        /** Returns the path of a new file, which only this user can read. */
+        /** Writes a new file that only this user can read, and returns its path. */
         private static String write(String type, byte[] content) throws IOException {
             Path file = Files.createTempFile("ensembled-tls", type);
             file.toFile().deleteOnExit();

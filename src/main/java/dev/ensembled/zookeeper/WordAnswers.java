@@ -5,16 +5,16 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** What a server answers to the four-letter words by which the daemon observes it, as text for people. */
+/** A server's raw responses to the four-letter words that the daemon uses to observe it, for display to the user. */
 public final class WordAnswers {
     public static final List<String> WORDS = List.of("srvr", "mntr", "conf");
 
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private WordAnswers() {}
 
-    /** Returns the answer to one of the words, without the metrics that have names of znodes. */
+    /** Returns the response to one command, without the metrics that contain znode names. */
     public static String to(String word, HostPort server) throws IOException {
-        return FourLetterWords.ask(server, word, PATIENCE, line -> !line.contains("per_namespace"));
+        return FourLetterWords.ask(server, word, TIMEOUT, line -> !line.contains("per_namespace"));
     }
 }

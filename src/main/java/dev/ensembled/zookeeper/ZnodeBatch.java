@@ -14,12 +14,15 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * Znodes that one session reads and writes all at once, so that a round trip is not waited for at each of them. The server answers requests of
- * a session in their order.
+ * A batch of znodes that one session reads and writes with pipelined requests, to avoid a round trip for each znode.
+ * The server answers a session's requests in order.
  */
 final class ZnodeBatch {
-    /** The client reports a lost connection after its session timeout; this is for a server that answers pings and nothing else. */
-    private static final long ANSWER_SECONDS = 60;
+    /**
+     * The client reports a lost connection after its session timeout. This timeout is for a server that answers only
+     * pings.
+     */
+    private static final long TIMEOUT_SECONDS = 60;
 
     private final ZooKeeper client;
     private final List<Entry> entries;
@@ -33,7 +36,7 @@ final class ZnodeBatch {
         return entries;
     }
 
-    /** A znode in the backup, and what the server says about the znode at its path. */
+    /** A znode from the backup, and the state of the live znode at the same path. */
     static final class Entry {
         private final StoredZnode stored;
         private byte[] data;
@@ -54,13 +57,13 @@ final class ZnodeBatch {
             return read != Code.NONODE;
         }
 
-        /** As it was read; only if it exists. */
+        /** Returns the live znode's stat; valid only if the znode exists. */
         Stat stat() {
             return stat;
         }
 
-        /** Whether a session has made it for itself. */
-        boolean belongsToSession() {
+        /** Whether the live znode is ephemeral. */
+        boolean isEphemeral() {
             return stat.getEphemeralOwner() != 0;
         }
 
@@ -86,14 +89,14 @@ final class ZnodeBatch {
         }
     }
 
-    /** Requests something for a znode; each request calls {@code answered} once. */
+    /** Sends the requests for one znode; each request calls {@code answered} once. */
     interface Request {
         void send(Entry entry, Runnable answered);
     }
 
     /** Reads all znodes. */
     void read() throws IOException, InterruptedException, KeeperException {
-        all(entries, 2, (entry, answered) -> {
+        sendAndAwait(entries, 2, (entry, answered) -> {
             String path = entry.stored.path();
             AsyncCallback.DataCallback data = (code, at, context, bytes, stat) -> {
                 entry.data = bytes;
@@ -120,12 +123,12 @@ final class ZnodeBatch {
     }
 
     /**
-     * Creates znodes of this batch, in their order.
+     * Creates the given znodes, in order.
      *
-     * @param withTtl whether the server knows znodes with a TTL; otherwise they are persistent
+     * @param withTtl whether the server supports TTL znodes; otherwise they are created as persistent znodes
      */
     void create(List<Entry> missing, boolean withTtl) throws IOException, InterruptedException {
-        all(missing, 1, (entry, answered) -> {
+        sendAndAwait(missing, 1, (entry, answered) -> {
             CreateMode mode = entry.stored.mode();
             entry.written = Code.OK;
             if (mode.isTTL() && withTtl) {
@@ -144,9 +147,9 @@ final class ZnodeBatch {
         client.create(entry.stored.path(), entry.stored.data(), entry.stored.acl(), mode, callback, null, ttl);
     }
 
-    /** Replaces data and ACLs that differ, if they are still as they were read. */
+    /** Replaces the data and ACLs that differ, if they are unchanged since they were read. */
     void overwrite(List<Entry> different) throws IOException, InterruptedException {
-        all(different, 2, (entry, answered) -> {
+        sendAndAwait(different, 2, (entry, answered) -> {
             AsyncCallback.StatCallback callback = (code, at, context, stat) -> {
                 entry.written(code);
                 answered.run();
@@ -165,11 +168,12 @@ final class ZnodeBatch {
         });
     }
 
-    private static void all(List<Entry> some, int answers, Request request) throws IOException, InterruptedException {
-        CountDownLatch open = new CountDownLatch(some.size() * answers);
-        some.forEach(entry -> request.send(entry, open::countDown));
-        if (!open.await(ANSWER_SECONDS, TimeUnit.SECONDS)) {
-            throw new IOException("the server did not answer for " + ANSWER_SECONDS + " s");
+    private static void sendAndAwait(List<Entry> targets, int requestsPerEntry, Request request)
+            throws IOException, InterruptedException {
+        CountDownLatch outstanding = new CountDownLatch(targets.size() * requestsPerEntry);
+        targets.forEach(entry -> request.send(entry, outstanding::countDown));
+        if (!outstanding.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+            throw new IOException("the server did not answer for " + TIMEOUT_SECONDS + " s");
         }
     }
 }

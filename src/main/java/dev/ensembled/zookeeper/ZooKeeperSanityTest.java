@@ -16,21 +16,21 @@ import java.util.function.Function;
 import org.apache.zookeeper.KeeperException;
 
 /**
- * The sanity test of the Kubernetes ZooKeeper tutorial, with the ZooKeeper client.
+ * The sanity test from the Kubernetes ZooKeeper tutorial, run with the ZooKeeper client.
  *
  * <ol>
- *   <li>Opens a session at the writer and another session at the reader, each with only that server to connect to, both
- *       as the super user: no ACL stops the super user, and all other users may only read its znode.
- *   <li>Writes a unique value through the writer into the persistent znode {@code /ensembled/sanity/NAMESPACE.NAME},
- *       and creates the znode if it does not exist.
+ *   <li>Opens one session on the writer and one on the reader, each pinned to its server. Both run as the super user,
+ *       whom no ACL stops; all other users may only read the test's znode.
+ *   <li>Writes a unique value through the writer to the persistent znode {@code /ensembled/sanity/NAMESPACE.NAME},
+ *       creating the znode if necessary.
  *   <li>Syncs the reader with the leader, reads the value back and compares it.
- *   <li>Compares {@code /zookeeper/config} of both servers.
+ *   <li>Compares {@code /zookeeper/config} on both servers.
  *   <li>Closes both sessions.
- *   <li>Logs in by SASL at the writer, if it has users: the super user needs no SASL.
+ *   <li>Authenticates with SASL on the writer if it has users, because the super user's sessions do not test SASL.
  * </ol>
  *
- * <p>A test takes no longer than the deadline, plus at most one second to close each session. This class keeps no state
- * and is thread-safe.
+ * <p>A test takes no longer than the deadline, plus at most one second to close each session. This class is stateless
+ * and thread-safe.
  */
 public final class ZooKeeperSanityTest implements SanityTest {
     static final String ROOT = "/ensembled/sanity";
@@ -41,7 +41,7 @@ public final class ZooKeeperSanityTest implements SanityTest {
     /**
      * Creates a sanity test with the default deadline of ten seconds.
      *
-     * @param passwords the passwords that servers of an ensemble may have for its super user, the newest first
+     * @param passwords the super user passwords that an ensemble's servers may accept, newest first
      */
     public ZooKeeperSanityTest(Function<EnsembleId, List<String>> passwords) {
         this(passwords, Duration.ofSeconds(10));
@@ -53,8 +53,7 @@ public final class ZooKeeperSanityTest implements SanityTest {
     }
 
     /**
-     * Returns the znode that the test of an ensemble writes. A namespace has no dots, so two ensembles never share a
-     * znode.
+     * Returns the znode that an ensemble's test writes. A namespace has no dots, so two ensembles never share a znode.
      */
     public static String znode(EnsembleId ensemble) {
         return ROOT + "/" + ensemble.namespace() + "." + ensemble.name();
@@ -62,33 +61,33 @@ public final class ZooKeeperSanityTest implements SanityTest {
 
     @Override
     public Outcome writeAndReadBack(EnsembleId ensemble, HostPort writer, HostPort reader) {
-        long end = System.nanoTime() + deadline.toNanos();
-        List<String> known = passwords.apply(ensemble);
-        Attempt asSuperUser = new Attempt(znode(ensemble), writer, reader, known, end);
+        long deadlineNanos = System.nanoTime() + deadline.toNanos();
+        List<String> candidates = passwords.apply(ensemble);
+        Attempt asSuperUser = new Attempt(znode(ensemble), writer, reader, candidates, deadlineNanos);
         Outcome outcome = asSuperUser.outcome();
-        // A server without digest authentication ends each session that offers a password.
-        return asSuperUser.loginFailed() && !known.isEmpty()
-                ? new Attempt(znode(ensemble), writer, reader, List.of(), end).outcome()
+        // A server without digest authentication closes every session that offers a password.
+        return asSuperUser.loginFailed() && !candidates.isEmpty()
+                ? new Attempt(znode(ensemble), writer, reader, List.of(), deadlineNanos).outcome()
                 : outcome;
     }
 
-    /** One run of the test, with the progress that it has made. */
+    /** One run of the test. It tracks its current operation, for the error message. */
     private static final class Attempt {
         private final String znode;
         private final HostPort writer;
         private final HostPort reader;
         private final List<String> passwords;
-        private final long end;
+        private final long deadlineNanos;
         private Half half = Half.WRITER;
         private String operation;
         private boolean loginFailed;
 
-        Attempt(String znode, HostPort writer, HostPort reader, List<String> passwords, long end) {
+        Attempt(String znode, HostPort writer, HostPort reader, List<String> passwords, long deadlineNanos) {
             this.znode = znode;
             this.writer = writer;
             this.reader = reader;
             this.passwords = passwords;
-            this.end = end;
+            this.deadlineNanos = deadlineNanos;
             this.operation = "connecting to the writer " + writer;
         }
 
@@ -111,9 +110,9 @@ public final class ZooKeeperSanityTest implements SanityTest {
         }
 
         private Outcome run() throws KeeperException, IOException, InterruptedException {
-            try (ServerSession write = ServerSession.open(writer, passwords, end)) {
+            try (ServerSession write = ServerSession.open(writer, passwords, deadlineNanos)) {
                 at(Half.READER, "connecting to the reader " + reader);
-                try (ServerSession read = ServerSession.open(reader, passwords, end)) {
+                try (ServerSession read = ServerSession.open(reader, passwords, deadlineNanos)) {
                     byte[] value = UUID.randomUUID().toString().getBytes(StandardCharsets.UTF_8);
                     at(Half.WRITER, "writing through " + writer);
                     write.znode(znode).put(value);
@@ -134,7 +133,7 @@ public final class ZooKeeperSanityTest implements SanityTest {
         private Outcome logIn() throws IOException, InterruptedException {
             at(Half.WRITER, "logging in at " + writer + " as clients do, by SASL,");
             try {
-                ServerSession.logIn(writer, passwords, end);
+                ServerSession.logIn(writer, passwords, deadlineNanos);
                 return new Outcome.Applied();
             } catch (KeeperException e) {
                 return failed(true, "the server does not accept the login; its log says why");

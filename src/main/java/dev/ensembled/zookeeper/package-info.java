@@ -1,5 +1,5 @@
 /**
- * Reads the state of ZooKeeper servers, tests that they serve, changes their membership and has them write snapshots, on
- * any platform.
+ * Talks to ZooKeeper servers on any platform: reads their state, runs the sanity test, changes the membership, and
+ * takes and restores snapshots.
  */
 package dev.ensembled.zookeeper;

@@ -3,8 +3,9 @@ package dev.ensembled.driver.leadership;
 import java.util.Optional;
 
 /**
- * The leadership of a daemon that has no other replicas, and so always leads. Something else keeps a second daemon away: on the
- * local platform, the lock of the state directory; in a cluster, a Deployment that stops a pod before it starts the next one.
+ * Leadership for a daemon without other replicas, which always leads. A second daemon is excluded by other means: in
+ * local mode by the lock on the state directory, and in a cluster by a Deployment that stops the old pod before it
+ * starts the new one.
  */
 public final class Alone implements Leadership {
     private volatile boolean closed;
@@ -34,7 +35,7 @@ public final class Alone implements Leadership {
         return closed ? Optional.of("the daemon is stopping") : Optional.empty();
     }
 
-    /** There is no other replica. */
+    /** Does nothing, because there is no other replica. */
     @Override
     public void pass(Hint hint) {}
 

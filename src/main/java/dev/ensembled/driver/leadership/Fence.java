@@ -3,22 +3,25 @@ package dev.ensembled.driver.leadership;
 import dev.ensembled.reconciler.cycle.RetryLaterException;
 import java.util.Optional;
 
-/** Asked immediately before each call that changes anything outside of this process. Thread-safe, and quick. */
+/**
+ * Checked immediately before each call that changes anything outside this process. Implementations are fast and
+ * thread-safe.
+ */
 @FunctionalInterface
 public interface Fence {
 
-    /** Why this replica must not change anything at this moment; empty if it may. */
+    /** Returns why this replica must not change anything right now; empty if it may. */
     Optional<String> refusal();
 
     /**
-     * Does nothing if this replica may change something at this moment.
+     * Checks that this replica may make a change right now.
      *
-     * @param doing what is about to be done, for the message
-     * @throws RetryLaterException if it must not
+     * @param action a description of the change, for the error message
+     * @throws RetryLaterException if it may not
      */
-    default void check(String doing) {
+    default void check(String action) {
         refusal().ifPresent(reason -> {
-            throw new RetryLaterException(doing + " not begun: " + reason, null);
+            throw new RetryLaterException(action + " not begun: " + reason, null);
         });
     }
 }

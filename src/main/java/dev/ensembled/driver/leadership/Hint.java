@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A hint that something outside may have changed, for the replica that leads.
+ * A notification to the leader that something in a Git source may have changed.
  *
  * @param source the name of the source
  */
@@ -25,12 +25,12 @@ public record Hint(Kind kind, String source) {
         Objects.requireNonNull(source, "source");
     }
 
-    /** The key of this hint in a lease; its value there is the time at which it was given last. */
+    /** Returns this hint's key in a lease. The value under that key is the time of the latest such hint. */
     String key() {
         return kind.name().toLowerCase(Locale.ROOT) + "/" + source;
     }
 
-    /** Returns the hint with this key; empty if this version of the daemon knows none. */
+    /** Returns the hint with this key; empty if this version of the daemon does not know the key. */
     static Optional<Hint> of(String key) {
         return Arrays.stream(Kind.values())
                 .map(kind -> new Hint(kind, key.substring(key.indexOf('/') + 1)))

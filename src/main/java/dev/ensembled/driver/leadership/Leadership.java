@@ -3,54 +3,54 @@ package dev.ensembled.driver.leadership;
 import java.util.Optional;
 
 /**
- * Whether this replica leads. A process leads at most once: it follows, it leads, and it ends when another replica leads
- * after it (docs/decisions/0027-leadership-by-a-lease.md). Thread-safe.
+ * Leader election among the daemon's replicas. A process leads at most once: it starts on standby, may become the
+ * leader, and exits when a different replica takes over (docs/decisions/0027-leadership-by-a-lease.md). Thread-safe.
  */
 public interface Leadership extends Fence, AutoCloseable {
 
     /** Called on the election's thread. */
     interface Listener {
-        /** Whether this replica could act: until then, it does not become the leader. */
+        /** Whether this replica is ready to act. It does not become the leader before then. */
         boolean ready();
 
-        /** This replica leads from now on; called once. */
+        /** Called once, when this replica becomes the leader. */
         void leads();
 
-        /** Another replica leads after this one: this process must end. */
+        /** Called when a different replica has taken over; this process must exit. */
         void lost();
 
-        /** A replica that does not lead passed a hint on. */
+        /** Called when a standby replica has forwarded a hint. */
         void hinted(Hint hint);
     }
 
-    /** Begins to take part; the listener is called until {@link #close}. */
+    /** Joins the election; the listener is called until {@link #close}. */
     void start(Listener listener);
 
-    /** Whether this replica has become the leader, even if it may not act at this moment. */
+    /** Whether this replica has become the leader, even if it may not act right now. */
     boolean isLeading();
 
-    /** Whether this replica leads, and may change something at this moment. */
+    /** Whether this replica leads and may make changes right now. */
     default boolean mayAct() {
         return isLeading() && refusal().isEmpty();
     }
 
-    /** The replica that leads as far as this one knows, for people; empty if none is known. */
+    /** Returns the last known leader, for display; empty if none is known. */
     Optional<String> leader();
 
-    /** Why no replica can be chosen, and what to do; empty if nothing is wrong. */
+    /** Returns why no leader can be elected, and what to do; empty if nothing is wrong. */
     Optional<String> problem();
 
-    /** Passes a hint on to the replica that leads; a hint that cannot be passed on is lost. Does not block. */
+    /** Forwards a hint to the leader, without blocking. A hint that cannot be forwarded is dropped. */
     void pass(Hint hint);
 
     /**
-     * Ends taking part: this replica may not act from now on.
+     * Leaves the election; this replica may not act from now on.
      *
-     * @param atRest whether all work has ended, so that another replica may lead at once
+     * @param atRest whether all work has stopped, so that a different replica may take over immediately
      */
     void close(boolean atRest);
 
-    /** Ends taking part without handing over: another replica leads when the lease has expired. */
+    /** Leaves the election without handing over, so a different replica takes over only when the lease expires. */
     @Override
     default void close() {
         close(false);

@@ -8,44 +8,47 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * The decisions of an election by a lease. In each turn:
+ * The logic of a lease-based leader election. Each turn reads the lease, and then:
  *
  * <ol>
- *   <li>read the lease;
- *   <li>if this replica leads and the lease says so: renew it;
- *   <li>if this replica leads and the lease does not say so: it has lost the lease;
- *   <li>if this replica is ready to act, and the lease was released, is of this very replica before its restart, or was seen unchanged
- *       for its whole duration: take it over;
- *   <li>otherwise follow.
+ *   <li>If this replica leads and still holds the lease, it renews the lease.
+ *   <li>If this replica leads but no longer holds the lease, it has lost its leadership.
+ *   <li>If this replica is ready, it acquires a lease that was released, that it held itself before a restart, or that
+ *       has been unchanged for its whole duration.
+ *   <li>Otherwise it stays on standby.
  * </ol>
  *
- * <p>The time for which a lease is unchanged is measured by the monotonic clock of this process, never by comparing the times
- * of two machines. The leader may act for a limited time after the begin of its last successful renewal, by the monotonic clock
- * and by the wall clock: the first stands still while a machine is suspended, the second may be set.
+ * <p>How long a lease has been unchanged is measured with this process's monotonic clock, never by comparing the clocks
+ * of two machines. The leader may act for a limited time after the start of its last successful renewal. Both the
+ * monotonic clock and the wall clock must be within that limit, because the first stops while a machine is suspended,
+ * and the second can be adjusted.
  *
- * <p>While the store answers slowly, the leader writes a longer duration into the lease, and may act for that much longer. Replicas
- * of every version wait for the duration that they read. Thread-safe.
+ * <p>While the store responds slowly, the leader writes a longer duration to the lease, and may act for that much
+ * longer. Replicas of every version wait for the duration that they read. Thread-safe.
  */
 public final class LeaseElection implements Fence {
-    /** With each answer, the slowest one counts for less by this part of it; it counts half after about 35 turns. */
-    private static final int FADING = 100;
+    /** The peak latency decays by one part in this many with each response, so it halves in about 35 turns. */
+    private static final int DECAY_DIVISOR = 100;
 
     private final LeaseStore store;
     private final String identity;
     private final LeaseTimes times;
     private final LongSupplier nanos;
     private final Clock clock;
-    private Optional<Seen> seen = Optional.empty();
-    private Duration slowestAnswer = Duration.ZERO;
+    private Optional<ObservedLease> observed = Optional.empty();
+    private Duration peakLatency = Duration.ZERO;
     private volatile Optional<Term> term = Optional.empty();
     private volatile Optional<String> leader = Optional.empty();
     private volatile boolean lost;
     private volatile boolean stopped;
 
-    /** A lease of another replica, and when it was first seen in this state; it is free if it stays so for {@code lasts}. */
-    private record Seen(LeaseRecord record, long since, Duration lasts) {}
+    /**
+     * A different replica's lease, and when it was first seen in this state. It is free if it stays unchanged for
+     * {@code expiresAfter}.
+     */
+    private record ObservedLease(LeaseRecord record, long since, Duration expiresAfter) {}
 
-    /** The term in which this replica leads; it may act for {@code renewWithin} after the last renewal. */
+    /** This replica's term as the leader; it may act for {@code renewWithin} after the last renewal. */
     private record Term(int transitions, long renewedNanos, Instant renewedAt, Duration renewWithin) {
         Term atMost(Duration limit) {
             return limit.compareTo(renewWithin) < 0 ? new Term(transitions, renewedNanos, renewedAt, limit) : this;
@@ -53,9 +56,10 @@ public final class LeaseElection implements Fence {
     }
 
     /**
-     * Creates an election in which this replica follows.
+     * Creates an election in which this replica starts on standby.
      *
-     * @param identity of this replica; another process may have the same one only when this process has certainly ended
+     * @param identity this replica's identity, which a different process may reuse only after this one has certainly
+     *     exited
      * @param nanos the monotonic clock
      */
     public LeaseElection(LeaseStore store, String identity, LeaseTimes times, LongSupplier nanos, Clock clock) {
@@ -67,9 +71,9 @@ public final class LeaseElection implements Fence {
     }
 
     /**
-     * Takes one turn.
+     * Runs one turn of the election.
      *
-     * @param ready whether this replica could act as the leader; otherwise it does not become the leader
+     * @param ready whether this replica could act as the leader; if not, it does not acquire the lease
      * @return the lease as it was read or written; empty if this replica has lost it, or is stopping
      * @throws IOException if the lease cannot be read or written; the next turn tries again
      */
@@ -77,12 +81,12 @@ public final class LeaseElection implements Fence {
         if (lost || stopped) {
             return Optional.empty();
         }
-        long began = nanos.getAsLong();
+        long startNanos = nanos.getAsLong();
         LeaseRecord record = store.read();
-        answered(began);
+        recordLatency(startNanos);
         Optional<LeaseRecord> read = Optional.of(record);
         leader = record.holder();
-        LeaseTimes next = times.withAnswersIn(slowestAnswer);
+        LeaseTimes next = times.withLatency(peakLatency);
         if (term.isPresent()) {
             boolean ours = record.isHeldBy(identity)
                     && record.transitions() == term.get().transitions();
@@ -99,45 +103,48 @@ public final class LeaseElection implements Fence {
     }
 
     private boolean isFree(LeaseRecord record) {
-        // A lease that was replaced, or deleted and created again, has no times: its holder may still act.
-        boolean released = record.holder().isEmpty() && (record.renewed().isPresent() || seen.isEmpty());
+        // A lease that was overwritten or recreated has no timestamps, and its previous holder may still be acting.
+        boolean released = record.holder().isEmpty() && (record.renewed().isPresent() || observed.isEmpty());
         if (released || record.isHeldBy(identity)) {
             return true;
         }
         long now = nanos.getAsLong();
-        if (seen.filter(last -> last.record().sameTermAs(record)).isEmpty()) {
-            Duration lasts = record.renewed().isPresent()
+        if (observed.filter(last -> last.record().sameTermAs(record)).isEmpty()) {
+            Duration expiresAfter = record.renewed().isPresent()
                     ? record.duration()
-                    : longer(record.duration(), seen.map(Seen::lasts).orElse(Duration.ZERO));
-            seen = Optional.of(new Seen(record, now, longer(lasts, times.duration())));
+                    : max(
+                            record.duration(),
+                            observed.map(ObservedLease::expiresAfter).orElse(Duration.ZERO));
+            observed = Optional.of(new ObservedLease(record, now, max(expiresAfter, times.duration())));
         }
-        return now - seen.orElseThrow().since() >= seen.orElseThrow().lasts().toNanos();
+        return now - observed.orElseThrow().since()
+                >= observed.orElseThrow().expiresAfter().toNanos();
     }
 
-    /** The term counts from before the request: the lease may be written at any time until its answer. */
+    /** The term counts from before the request, because the write may take effect at any time until the response. */
     private Optional<LeaseRecord> write(LeaseRecord record, LeaseTimes next) throws IOException {
-        // A shorter lease may be written although its answer is lost, so it binds before it is sent.
+        // A shorter lease may be written even if the response is lost, so obey it before sending it.
         term = term.map(current -> current.atMost(next.renewWithin()));
-        long began = nanos.getAsLong();
-        Instant beganAt = clock.instant();
+        long startNanos = nanos.getAsLong();
+        Instant startTime = clock.instant();
         Optional<LeaseRecord> written = store.replace(record);
-        answered(began);
+        recordLatency(startNanos);
         if (written.isPresent()) {
-            term = Optional.of(new Term(record.transitions(), began, beganAt, next.renewWithin()));
+            term = Optional.of(new Term(record.transitions(), startNanos, startTime, next.renewWithin()));
             leader = record.holder();
         }
         return written;
     }
 
-    private void answered(long began) {
-        Duration took = Duration.ofNanos(nanos.getAsLong() - began);
-        // It is longer only if this process stood still.
+    private void recordLatency(long startNanos) {
+        Duration took = Duration.ofNanos(nanos.getAsLong() - startNanos);
+        // A call exceeds its timeout only if this process was paused.
         Duration bounded = took.compareTo(times.call()) < 0 ? took : times.call();
-        slowestAnswer = longer(bounded, slowestAnswer.minus(slowestAnswer.dividedBy(FADING)));
+        peakLatency = max(bounded, peakLatency.minus(peakLatency.dividedBy(DECAY_DIVISOR)));
     }
 
-    private static Duration longer(Duration one, Duration other) {
-        return one.compareTo(other) > 0 ? one : other;
+    private static Duration max(Duration first, Duration second) {
+        return first.compareTo(second) > 0 ? first : second;
     }
 
     @Override
@@ -153,19 +160,19 @@ public final class LeaseElection implements Fence {
         Duration monotonic = Duration.ofNanos(nanos.getAsLong() - current.get().renewedNanos());
         Duration wall = Duration.between(current.get().renewedAt(), clock.instant());
         Duration renewWithin = current.get().renewWithin();
-        return longer(monotonic, wall).compareTo(renewWithin) < 0
+        return max(monotonic, wall).compareTo(renewWithin) < 0
                 ? Optional.empty()
                 : Optional.of("the lease was not renewed within "
                         + renewWithin.toSeconds() + " s; expected a renewal each "
                         + times.retry().toSeconds() + " s: check the API server");
     }
 
-    /** Whether this replica has become the leader, and no other one has after it. */
+    /** Whether this replica has become the leader, and no other replica has taken over since. */
     public boolean isLeading() {
         return term.isPresent() && !lost;
     }
 
-    /** Whether another replica leads after this one. */
+    /** Whether a different replica has taken over from this one. */
     public boolean isLost() {
         return lost;
     }
@@ -174,15 +181,15 @@ public final class LeaseElection implements Fence {
         return leader;
     }
 
-    /** Ends acting from now on; the lease stays. */
+    /** Stops this replica from acting, without releasing the lease. */
     public void stop() {
         stopped = true;
     }
 
     /**
-     * Releases the lease if this replica holds it, so that another replica may lead at once.
+     * Releases the lease if this replica holds it, so that a different replica can take over immediately.
      *
-     * @throws IOException if that failed: another replica leads when the lease has expired
+     * @throws IOException if the release failed; a different replica then takes over when the lease expires
      */
     public synchronized void release() throws IOException {
         stopped = true;

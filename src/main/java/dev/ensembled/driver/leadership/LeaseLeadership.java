@@ -10,30 +10,30 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jboss.logging.Logger;
 
-/** Takes the turns of an election on a thread of its own, and passes hints on. Thread-safe. */
+/** Runs the election on a dedicated thread, and forwards hints to the leader. Thread-safe. */
 public final class LeaseLeadership implements Leadership {
     private static final Logger LOG = Logger.getLogger(LeaseLeadership.class);
-    private static final int MOST_HINTS = 200;
-    private static final long END_MILLIS = 3_000;
+    private static final int MAX_PENDING_HINTS = 200;
+    private static final long JOIN_TIMEOUT_MILLIS = 3_000;
 
     private final LeaseStore store;
     private final String identity;
     private final LeaseTimes times;
     private final Clock clock;
     private final LeaseElection election;
-    private final BlockingQueue<Hint> passing = new LinkedBlockingQueue<>(MOST_HINTS);
-    private final Thread turns = new Thread(this::takeTurns, "leadership");
-    private final Thread passes = new Thread(this::passHints, "leadership-hints");
+    private final BlockingQueue<Hint> pendingHints = new LinkedBlockingQueue<>(MAX_PENDING_HINTS);
+    private final Thread electionThread = new Thread(this::runElection, "leadership");
+    private final Thread hintThread = new Thread(this::forwardHints, "leadership-hints");
     private volatile Listener listener;
     private volatile Optional<String> problem = Optional.empty();
     private volatile boolean closed;
-    private boolean led;
+    private boolean leadershipAnnounced;
 
-    /** The hints in the lease, as they were at the last turn. */
+    /** The hints that the lease had at the last turn. */
     private Map<String, String> hints = Map.of();
 
     /**
-     * Creates a replica that does not take part yet.
+     * Creates a replica that has not joined the election yet.
      *
      * @param identity see {@link LeaseElection}
      */
@@ -43,8 +43,8 @@ public final class LeaseLeadership implements Leadership {
         this.times = times;
         this.clock = clock;
         this.election = new LeaseElection(store, identity, times, System::nanoTime, clock);
-        turns.setDaemon(true);
-        passes.setDaemon(true);
+        electionThread.setDaemon(true);
+        hintThread.setDaemon(true);
     }
 
     @Override
@@ -54,11 +54,11 @@ public final class LeaseLeadership implements Leadership {
                 .with(LogKey.NAME, identity)
                 .with(LogKey.PLACE, store.place())
                 .info(LOG);
-        turns.start();
-        passes.start();
+        electionThread.start();
+        hintThread.start();
     }
 
-    private void takeTurns() {
+    private void runElection() {
         try {
             while (!election.isLost()) {
                 takeTurn();
@@ -89,15 +89,16 @@ public final class LeaseLeadership implements Leadership {
                     .with(LogKey.LEADER, record.holder())
                     .error(LOG);
             listener.lost();
-        } else if (election.isLeading() && !led) {
-            // No hint that is in the lease by then is followed: sources fetch anyway when this replica begins to lead
-            led = true;
+        } else if (election.isLeading() && !leadershipAnnounced) {
+            // Hints that are already in the lease are ignored, because sources fetch anyway when this replica becomes
+            // the leader.
+            leadershipAnnounced = true;
             LogEntry.of("this replica leads")
                     .with(LogKey.NAME, identity)
                     .with(LogKey.NUMBER, record.transitions())
                     .info(LOG);
             listener.leads();
-        } else if (led) {
+        } else if (leadershipAnnounced) {
             record.hints().entrySet().stream()
                     .filter(hint -> !hint.getValue().equals(hints.get(hint.getKey())))
                     .flatMap(hint -> Hint.of(hint.getKey()).stream())
@@ -107,19 +108,19 @@ public final class LeaseLeadership implements Leadership {
     }
 
     private void report(String message) {
-        String what = store.place() + " " + message;
-        if (problem.filter(what::equals).isEmpty()) {
+        String reason = store.place() + " " + message;
+        if (problem.filter(reason::equals).isEmpty()) {
             LogEntry.of("lease not available, retrying")
-                    .with(LogKey.REASON, what)
+                    .with(LogKey.REASON, reason)
                     .warn(LOG);
         }
-        problem = Optional.of(what);
+        problem = Optional.of(reason);
     }
 
-    private void passHints() {
+    private void forwardHints() {
         try {
             while (true) {
-                Hint hint = passing.take();
+                Hint hint = pendingHints.take();
                 try {
                     store.hint(hint.key(), clock.instant().toString());
                 } catch (IOException e) {
@@ -151,7 +152,7 @@ public final class LeaseLeadership implements Leadership {
         return election.leader();
     }
 
-    /** A leader that may not act is a problem; a replica that follows needs only to see the lease. */
+    /** A leader has a problem if it may not act. A standby replica only needs to be able to read the lease. */
     @Override
     public Optional<String> problem() {
         return election.isLeading() ? election.refusal().map(refusal -> problem.orElse(refusal)) : problem;
@@ -159,7 +160,7 @@ public final class LeaseLeadership implements Leadership {
 
     @Override
     public void pass(Hint hint) {
-        if (!passing.contains(hint) && !passing.offer(hint)) {
+        if (!pendingHints.contains(hint) && !pendingHints.offer(hint)) {
             LogEntry.of("hint dropped, too many hints wait")
                     .with(LogKey.SOURCE, hint.source())
                     .debug(LOG);
@@ -170,10 +171,10 @@ public final class LeaseLeadership implements Leadership {
     public void close(boolean atRest) {
         closed = true;
         election.stop();
-        turns.interrupt();
-        passes.interrupt();
+        electionThread.interrupt();
+        hintThread.interrupt();
         try {
-            turns.join(END_MILLIS);
+            electionThread.join(JOIN_TIMEOUT_MILLIS);
             if (atRest) {
                 election.release();
             }

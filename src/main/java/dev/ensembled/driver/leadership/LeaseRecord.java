@@ -9,13 +9,13 @@ import java.util.Optional;
 /**
  * The content of a lease.
  *
- * @param holder the replica that leads; empty if it was released
- * @param duration as the holder set it
- * @param acquired when the holder began to lead, by its clock
- * @param renewed when the holder last renewed, by its clock: compared for equality only
+ * @param holder the leader; empty if the lease was released
+ * @param duration the duration that the holder set
+ * @param acquired when the holder became the leader, by its own clock
+ * @param renewed when the holder last renewed, by its own clock; only ever compared for equality
  * @param transitions how often the holder has changed
- * @param hints the time of the last hint of each kind and source, by its key
- * @param version the version that an update must still find
+ * @param hints the time of the latest hint for each kind and source, by key
+ * @param version the version that an update uses as its precondition
  */
 public record LeaseRecord(
         Optional<String> holder,
@@ -36,18 +36,24 @@ public record LeaseRecord(
         return holder.filter(identity::equals).isPresent();
     }
 
-    /** Whether the holder has done nothing between these two; a hint of another replica does not count. */
+    /** Whether the holder did nothing between the two records. A hint from a different replica does not count. */
     boolean sameTermAs(LeaseRecord other) {
         return holder.equals(other.holder) && renewed.equals(other.renewed) && transitions == other.transitions;
     }
 
-    LeaseRecord acquiredBy(String identity, Duration lasting, Instant now) {
+    LeaseRecord acquiredBy(String identity, Duration newDuration, Instant now) {
         return new LeaseRecord(
-                Optional.of(identity), lasting, Optional.of(now), Optional.of(now), transitions + 1, hints, version);
+                Optional.of(identity),
+                newDuration,
+                Optional.of(now),
+                Optional.of(now),
+                transitions + 1,
+                hints,
+                version);
     }
 
-    LeaseRecord renewedAt(Instant now, Duration lasting) {
-        return new LeaseRecord(holder, lasting, acquired, Optional.of(now), transitions, hints, version);
+    LeaseRecord renewedAt(Instant now, Duration newDuration) {
+        return new LeaseRecord(holder, newDuration, acquired, Optional.of(now), transitions, hints, version);
     }
 
     LeaseRecord released(Instant now) {

@@ -3,32 +3,32 @@ package dev.ensembled.driver.leadership;
 import java.io.IOException;
 import java.util.Optional;
 
-/** The place of one lease. Each call ends within a deadline of the implementation, shorter than a renewal may take. */
+/** The storage for one lease. Implementations give each call a timeout that is shorter than a renewal may take. */
 public interface LeaseStore extends AutoCloseable {
 
     /**
-     * Reads the lease, not from a cache. If it does not exist, it is created without a holder.
+     * Reads the lease, bypassing any cache. A missing lease is created without a holder.
      *
-     * @throws IOException if it cannot be read or created
+     * @throws IOException if the lease cannot be read or created
      */
     LeaseRecord read() throws IOException;
 
     /**
-     * Replaces the lease if it still has the version of this record.
+     * Replaces the lease if it still has this record's version.
      *
-     * @return empty if it has another version
-     * @throws IOException if it is not known whether it was replaced
+     * @return empty if the lease has a different version
+     * @throws IOException if it is unknown whether the lease was replaced
      */
     Optional<LeaseRecord> replace(LeaseRecord record) throws IOException;
 
     /**
-     * Adds a hint, whatever the version of the lease.
+     * Adds a hint, regardless of the lease's version.
      *
-     * @throws IOException if that failed
+     * @throws IOException if the hint cannot be written
      */
     void hint(String key, String value) throws IOException;
 
-    /** The lease, for messages. */
+    /** Describes where the lease is stored, for messages. */
     String place();
 
     @Override

@@ -3,17 +3,18 @@ package dev.ensembled.driver.leadership;
 import java.time.Duration;
 
 /**
- * The times of a lease. A leader that cannot renew the lease stops to begin calls after {@code renewWithin}, and its last
- * call ends after {@code call}; both together end before another replica may lead, however late the last renewal was seen.
+ * The timing of a lease. A leader that cannot renew the lease starts no new calls after {@code renewWithin}, and its
+ * last call finishes within {@code call}. Their sum is less than the lease's duration, so the leader has stopped before
+ * a different replica can take over, however late that replica saw the last renewal.
  *
- * @param duration how long another replica must have seen the lease unchanged before it leads
- * @param renewWithin how long after the begin of the last successful renewal the leader may begin a call
- * @param call the longest time from the check of the lease to the end of the call that it permits
- * @param retry the pause between two renewals, or two looks at the lease of another replica
+ * @param duration how long a standby replica must see the lease unchanged before it takes over
+ * @param renewWithin how long after the start of the last successful renewal the leader may start a call
+ * @param call the maximum time from checking the lease to the end of the permitted call
+ * @param retry the interval between renewals, and between a standby replica's reads
  */
 public record LeaseTimes(Duration duration, Duration renewWithin, Duration call, Duration retry) {
 
-    /** 4 s + 10 s, and 1 s for clocks that do not run at the same speed: 15 s, as the components of Kubernetes have it. */
+    /** 4 s + 10 s, plus 1 s for clock drift, gives the 15 s that Kubernetes components use. */
     public static final LeaseTimes DEFAULT = new LeaseTimes(
             Duration.ofSeconds(15), Duration.ofSeconds(4), Duration.ofSeconds(10), Duration.ofSeconds(1));
 
@@ -30,12 +31,12 @@ public record LeaseTimes(Duration duration, Duration renewWithin, Duration call,
     }
 
     /**
-     * Returns the times for a store whose answers take this long. From the begin of one renewal to the end of the next one there are
-     * three requests and a pause; a fourth request is the margin. The lease grows by as much as the time to renew it, in the whole
-     * seconds that a Lease can hold.
+     * Returns the times for a store with the given latency. From the start of one renewal to the end of the next, there
+     * are three requests and a pause; a fourth request is the margin. The lease's duration grows as much as the renewal
+     * time does, rounded up to the whole seconds that a Lease can store.
      */
-    LeaseTimes withAnswersIn(Duration answer) {
-        Duration missing = answer.multipliedBy(4).plus(retry).minus(renewWithin);
+    LeaseTimes withLatency(Duration latency) {
+        Duration missing = latency.multipliedBy(4).plus(retry).minus(renewWithin);
         long seconds = Math.max(0, missing.plusSeconds(1).minusNanos(1).toSeconds());
         return new LeaseTimes(duration.plusSeconds(seconds), renewWithin.plusSeconds(seconds), call, retry);
     }

@@ -1,5 +1,5 @@
 /**
- * Which replica may act: the port {@link dev.ensembled.driver.leadership.Leadership}, and its election by a lease. The
- * platform provides the place of the lease.
+ * Decides which replica may act: the {@link dev.ensembled.driver.leadership.Leadership} interface, and its lease-based
+ * implementation. The platform provides the storage for the lease.
  */
 package dev.ensembled.driver.leadership;

@@ -12,25 +12,25 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Decides whether servers can use a certificate instead of the present one.
+ * Checks whether servers can switch from their current certificate to a new one.
  *
- * @param certificate the next one
- * @param stores the stores that servers have now; empty if they have no certificate yet
- * @param storesTitle what people call the Secret with the stores
+ * @param certificate the new certificate
+ * @param stores the servers' current key and trust stores; empty if they have no certificate yet
+ * @param storesTitle the name of the stores' Secret, for messages
  */
 record CertificateCheck(ServerCertificate certificate, Optional<Secret> stores, String storesTitle, Instant now) {
     private static final String TRUST_BOTH = "put both the old and the new CA into " + CertificateSecret.AUTHORITIES
             + ", and ensembled changes over safely (docs/tls.md#change-the-ca)";
 
     /**
-     * Returns what is wrong with the certificate, as a predicate; empty if it can be used.
+     * Returns what is wrong with the certificate, phrased to follow the Secret's name; empty if it is usable.
      *
-     * @param port that of clients; needed for their certificate only
+     * @param port the client port's settings; needed only for that port's certificate
      */
     Optional<String> problem(CertificateUse use, ClientTls port) throws UnusableCertificateException {
         certificate.check(now);
         return switch (use) {
-            case QUORUM -> amongServers();
+            case QUORUM -> quorumProblem();
             case CLIENT -> {
                 Optional<String> unfit = unfit(port);
                 yield lostNames().or(() -> unfit).or(() -> lostAuthority(port));
@@ -38,15 +38,18 @@ record CertificateCheck(ServerCertificate certificate, Optional<Secret> stores, 
         };
     }
 
-    /** Returns what the certificate lacks for this port for clients, as a predicate; empty if it lacks nothing. */
+    /**
+     * Returns why the certificate does not suit the client port's settings, phrased to follow the Secret's name; empty
+     * if it does.
+     */
     Optional<String> unfit(ClientTls port) throws UnusableCertificateException {
         if (port.authentication() != Authentication.None) {
             certificate.requireAuthorities();
         }
-        return asClient(port);
+        return problemAsClient(port);
     }
 
-    /** Clients that verify a name which the next certificate does not have could not connect any more. */
+    /** Clients that verify a name that the new certificate lacks could no longer connect. */
     private Optional<String> lostNames() {
         Set<String> lost = new TreeSet<>(stores.map(CertificateSecret::names).orElse(Set.of()));
         lost.removeAll(certificate.names());
@@ -58,41 +61,51 @@ record CertificateCheck(ServerCertificate certificate, Optional<Secret> stores, 
     }
 
     /**
-     * A server verifies a client by the authorities that it has now, and by those that it had when it started. If the two sets have no authority
-     * in common, no client with a certificate can connect until all servers are restarted. This check compares the servers' own certificates, so it
-     * notices the problem only if an authority of clients has signed them, as is usual.
+     * A server verifies a client against both its current CAs and the CAs that it started with. If the two sets have no
+     * CA in common, no client with a certificate can connect until all servers are restarted. This check compares the
+     * servers' own certificates, so it detects the problem only in the usual case that a client CA signed them.
      */
     private Optional<String> lostAuthority(ClientTls port) {
         return verified(CertificateUse.CLIENT, port)
-                .filter(former -> !goesTogetherWith(former))
-                .map(former ->
+                .filter(current -> !isCompatibleWith(current))
+                .map(current ->
                         "has a certificate and CAs that do not go together with those that the servers use now, so that no"
                                 + " client with a certificate could connect: " + TRUST_BOTH);
     }
 
-    /** Returns the servers' present certificate, if the servers verify certificates of its CA and another CA signed the next one. */
-    Optional<ServerCertificate> ofOtherAuthority(CertificateUse use, ClientTls port) {
-        return verified(use, port).filter(former -> !former.sharesAuthorityWith(certificate));
+    /**
+     * Returns the servers' current certificate, if they verify certificates from its CA and a different CA signed the
+     * new one.
+     */
+    Optional<ServerCertificate> currentIfCaChanges(CertificateUse use, ClientTls port) {
+        return verified(use, port).filter(current -> !current.sharesAuthorityWith(certificate));
     }
 
     private Optional<ServerCertificate> verified(CertificateUse use, ClientTls port) {
-        return former().filter(present -> use == CertificateUse.QUORUM
-                || (port.authentication() != Authentication.None && present.isAcceptedBy(present)));
+        return current()
+                .filter(inUse -> use == CertificateUse.QUORUM
+                        || (port.authentication() != Authentication.None && inUse.isAcceptedBy(inUse)));
     }
 
-    /** The certificate that servers have; empty if it has expired, because then the next one has to replace it in any case. */
-    private Optional<ServerCertificate> former() {
-        return stores.flatMap(CertificateSecret::inUse).filter(present -> !present.hasExpired(now));
+    /**
+     * Returns the servers' current certificate; empty if it has expired, because it then has to be replaced in any
+     * case.
+     */
+    private Optional<ServerCertificate> current() {
+        return stores.flatMap(CertificateSecret::inUse).filter(inUse -> !inUse.hasExpired(now));
     }
 
-    /** The servers need not trust the next certificate yet if the next CAs do: {@link EnsembleCertificate} gives them those CAs first. */
-    private boolean goesTogetherWith(ServerCertificate former) {
-        return former.isAcceptedBy(certificate)
-                && (certificate.isAcceptedBy(former) || certificate.isAcceptedBy(certificate));
+    /**
+     * The servers need not trust the new certificate yet if the new CAs do, because {@link EnsembleCertificate} rolls
+     * out those CAs first.
+     */
+    private boolean isCompatibleWith(ServerCertificate current) {
+        return current.isAcceptedBy(certificate)
+                && (certificate.isAcceptedBy(current) || certificate.isAcceptedBy(certificate));
     }
 
-    /** Where servers accept only clients with a certificate, ensembled presents the certificate of the servers. */
-    private Optional<String> asClient(ClientTls port) {
+    /** If servers require a client certificate, ensembled presents the servers' own certificate. */
+    private Optional<String> problemAsClient(ClientTls port) {
         boolean presented = port.required() && port.authentication() == Authentication.Need;
         return !presented || certificate.isAcceptedBy(certificate)
                 ? Optional.empty()
@@ -102,13 +115,13 @@ record CertificateCheck(ServerCertificate certificate, Optional<Secret> stores, 
     }
 
     /**
-     * Until all servers have read the new certificate, servers with it and servers with the former one have to accept each other. This is not
-     * required if the former one has expired: no server accepts it, and it has to be replaced.
+     * Until all servers have read the new certificate, servers with the old and the new one have to accept each other.
+     * This is not required if the old certificate has expired: no server accepts it, and it has to be replaced.
      */
-    private Optional<String> amongServers() throws UnusableCertificateException {
+    private Optional<String> quorumProblem() throws UnusableCertificateException {
         certificate.checkAmongServers();
-        Optional<ServerCertificate> former = former();
-        return former.isEmpty() || goesTogetherWith(former.get())
+        Optional<ServerCertificate> current = current();
+        return current.isEmpty() || isCompatibleWith(current.get())
                 ? Optional.empty()
                 : Optional.of(
                         "has a certificate and CAs that do not go together with those that the servers use now, so that"

@@ -24,28 +24,34 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** A Secret with a certificate of servers, as cert-manager writes it. */
+/**
+ * A Secret with the servers' certificate, in cert-manager's format. The static methods read the derived Secret with the
+ * key and trust stores.
+ */
 record CertificateSecret(Secret secret) {
     static final String CERTIFICATE = "tls.crt";
     static final String KEY = "tls.key";
     static final String AUTHORITIES = "ca.crt";
 
-    /** Annotation of the stores: the digest of the certificate from which they were made. */
+    /** The annotation on the stores with the digest of their source certificate. */
     private static final String SOURCE = "ensembled.dev/certificate";
 
-    /** Annotation of the stores: the time for which the former certificate is valid. */
-    private static final String FORMER = "ensembled.dev/former-certificate";
+    /** The annotation on the stores with the previous certificate's validity period. */
+    private static final String PREVIOUS_VALIDITY = "ensembled.dev/former-certificate";
 
-    /** Annotation of the stores: when all servers have read them. */
+    /** The annotation on the stores with the time by which all servers will have read them. */
     private static final String READ_BY = "ensembled.dev/read-by";
 
-    /** The former certificate, which servers may still present. */
-    private static final String FORMER_CERTIFICATE = "former.crt";
+    /** The key of the previous certificate, which servers may still present. */
+    private static final String PREVIOUS_CERTIFICATE = "former.crt";
 
-    /** A kubelet reads a Secret again each minute, from a cache that is as old; {@code start-tls.sh} follows within seconds. */
-    private static final Duration UNTIL_READ = Duration.ofMinutes(3);
+    /**
+     * The kubelet rereads a Secret every minute, from a cache that may be a minute old; {@code start-tls.sh} follows
+     * within seconds.
+     */
+    private static final Duration PROPAGATION_DELAY = Duration.ofMinutes(3);
 
-    /** Reads the certificate. Its authorities are empty if the Secret has none, as those of a public authority. */
+    /** Parses the certificate. Its list of CAs is empty if the Secret has none, as with a public CA. */
     ServerCertificate certificate() throws UnusableCertificateException {
         return read(secret, CERTIFICATE, KEY);
     }
@@ -57,7 +63,7 @@ record CertificateSecret(Secret secret) {
                 value(secret, AUTHORITIES).isPresent() ? read(secret, AUTHORITIES, PemText::certificates) : List.of());
     }
 
-    /** Returns the stores for the pods. */
+    /** Builds the Secret with the key and trust stores that the pods mount. */
     Secret stores(ObjectNames names, CertificateUse use) throws UnusableCertificateException {
         ServerCertificate certificate = certificate();
         return new SecretBuilder()
@@ -73,12 +79,12 @@ record CertificateSecret(Secret secret) {
                 .addToData(
                         CertificateUse.TRUST_STORE,
                         Base64.getEncoder().encodeToString(TrustStore.file(certificate.authorities())))
-                // For comparisons: a key store of Java has the time at which it was made
+                // Kept for comparisons, because a Java key store includes its creation time.
                 .addToData(AUTHORITIES, encoded(certificate.authoritiesText()))
                 .build();
     }
 
-    /** Returns these CAs with the certificate and the key from the servers' stores. */
+    /** Combines this Secret's CAs with the certificate and key from the servers' stores. */
     CertificateSecret withKeyOf(Secret stores) {
         String keyStore = value(stores, CertificateUse.KEY_STORE).orElseThrow();
         return new CertificateSecret(new SecretBuilder(secret)
@@ -87,7 +93,7 @@ record CertificateSecret(Secret secret) {
                 .build());
     }
 
-    /** Reads the certificate that servers have, from their stores; empty if it cannot be read. */
+    /** Reads the servers' current certificate from their stores; empty if it cannot be read. */
     static Optional<ServerCertificate> inUse(Secret stores) {
         try {
             return Optional.of(read(stores, CertificateUse.KEY_STORE, CertificateUse.KEY_STORE));
@@ -96,7 +102,7 @@ record CertificateSecret(Secret secret) {
         }
     }
 
-    /** The time for which a certificate is valid. */
+    /** A certificate's validity period. */
     record Validity(Instant begins, Instant expires) {
         static Validity of(X509Certificate certificate) {
             return new Validity(
@@ -106,11 +112,11 @@ record CertificateSecret(Secret secret) {
     }
 
     /**
-     * Returns how long the certificate is valid that servers present, by their stores: while some may still have the former one, the one
-     * that expires first. Empty if it cannot be read.
+     * Returns the validity of the certificate that the servers present; empty if it cannot be read. While some servers
+     * may still have the previous certificate, returns the validity that ends first.
      */
     static Optional<Validity> validity(Secret stores, Instant now) {
-        return Stream.concat(own(stores), former(stores, now)).min(Comparator.comparing(Validity::expires));
+        return Stream.concat(own(stores), previous(stores, now)).min(Comparator.comparing(Validity::expires));
     }
 
     private static Stream<Validity> own(Secret stores) {
@@ -123,32 +129,32 @@ record CertificateSecret(Secret secret) {
         }
     }
 
-    private static Stream<Validity> former(Secret stores, Instant now) {
+    private static Stream<Validity> previous(Secret stores, Instant now) {
         Map<String, String> annotations =
                 Objects.requireNonNullElse(stores.getMetadata().getAnnotations(), Map.of());
         return Stream.ofNullable(annotations.get(READ_BY))
                 .filter(readBy -> now.isBefore(Instant.parse(readBy)))
-                .map(readBy -> annotations.get(FORMER).split("/", 2))
+                .map(readBy -> annotations.get(PREVIOUS_VALIDITY).split("/", 2))
                 .map(times -> new Validity(Instant.parse(times[0]), Instant.parse(times[1])));
     }
 
     /**
-     * Returns what a client needs to connect to servers that have these stores.
+     * Returns the credentials that a client needs to connect to servers with these stores.
      *
-     * @param identifies whether the client has to present a certificate: it presents that of the servers
+     * @param presentsCertificate whether the client has to present a certificate, in which case it uses the servers' own
      */
-    static TlsAccess access(Secret stores, boolean identifies) throws UnusableCertificateException {
+    static TlsAccess access(Secret stores, boolean presentsCertificate) throws UnusableCertificateException {
         return new TlsAccess(
-                presented(stores) + text(stores, FORMER_CERTIFICATE).orElse(""),
-                identifies ? text(stores, CertificateUse.KEY_STORE) : Optional.empty());
+                presented(stores) + text(stores, PREVIOUS_CERTIFICATE).orElse(""),
+                presentsCertificate ? text(stores, CertificateUse.KEY_STORE) : Optional.empty());
     }
 
-    /** Returns what the servers that have these stores need to connect to each other. */
+    /** Returns the credentials with which servers with these stores connect to each other. */
     static TlsAccess accessAmongServers(Secret stores) {
         return new TlsAccess(text(stores, AUTHORITIES).orElse(""), text(stores, CertificateUse.KEY_STORE));
     }
 
-    /** Returns the names of the certificate that servers present, by their stores; empty if it cannot be read. */
+    /** Returns the names in the certificate that the servers present; empty if it cannot be read. */
     static Set<String> names(Secret stores) {
         return inUse(stores).map(ServerCertificate::names).orElse(Set.of());
     }
@@ -163,27 +169,27 @@ record CertificateSecret(Secret secret) {
                 .map(encoded -> new String(Base64.getDecoder().decode(encoded), StandardCharsets.US_ASCII));
     }
 
-    /** Records in stores that servers may have the former certificate for some more time. */
-    static Secret replacing(Secret former, Secret stores, Instant now) {
-        return inUse(former)
-                .flatMap(certificate -> validity(former, now).map(had -> new SecretBuilder(stores)
+    /** Records in the new stores that servers may present the previous certificate for a while longer. */
+    static Secret replacing(Secret previous, Secret stores, Instant now) {
+        return inUse(previous)
+                .flatMap(certificate -> validity(previous, now).map(period -> new SecretBuilder(stores)
                         .addToData(
-                                FORMER_CERTIFICATE,
+                                PREVIOUS_CERTIFICATE,
                                 encoded(PemText.of(certificate.chain().subList(0, 1))))
                         .editMetadata()
-                        .addToAnnotations(FORMER, had.begins() + "/" + had.expires())
-                        .addToAnnotations(READ_BY, now.plus(UNTIL_READ).toString())
+                        .addToAnnotations(PREVIOUS_VALIDITY, period.begins() + "/" + period.expires())
+                        .addToAnnotations(READ_BY, now.plus(PROPAGATION_DELAY).toString())
                         .endMetadata()
                         .build()))
                 .orElse(stores);
     }
 
-    /** Returns a digest of the authorities in stores. */
+    /** Returns a digest of the CAs in the stores. */
     static String authorities(Secret stores) {
         return Digest.of(value(stores, AUTHORITIES).orElse(""));
     }
 
-    /** Returns the digest of the certificate from which stores were made. */
+    /** Returns the digest of the certificate from which the stores were built. */
     static String source(Secret stores) {
         return Objects.requireNonNullElse(stores.getMetadata().getAnnotations(), Map.<String, String>of())
                 .getOrDefault(SOURCE, "");

@@ -19,24 +19,24 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * The certificate that the servers of one ensemble have for one use. A person or cert-manager writes it to one Secret; from
- * that, ensembled makes the stores that servers read, in another one.
+ * The certificate that one ensemble's servers have for one use. A user or cert-manager writes it to a source Secret.
+ * From that, ensembled builds a second Secret with the key and trust stores that the servers read.
  */
 record EnsembleCertificate(SecretStore secrets, Clock clock, Desired desired, CertificateUse use) {
 
-    /** Whether the spec asks for it. */
-    boolean isWanted() {
+    /** Whether the spec asks for this certificate. */
+    boolean isDesired() {
         return ServerTls.of(desired).uses(use);
     }
 
-    /** The state of the stores, compared with the certificate from which they are made. */
+    /** Returns the state of the stores, compared with their source certificate. */
     ObjectState storesState(boolean inUse, BooleanSupplier restarted) {
         return new ObjectState("Secret", names().stores(use), state(inUse, restarted), List.of(), "");
     }
 
     /**
-     * Servers keep their certificate if its Secret is deleted, or has another certificate that cannot be used. Stores that are left over from
-     * an earlier time are replaced, or the reason why not is reported.
+     * Servers keep their certificate if the source Secret is deleted or gets an unusable certificate. Leftover stores
+     * that no server uses are replaced, or else the reason is reported.
      */
     private State state(boolean inUse, BooleanSupplier restarted) {
         Optional<Secret> stores = stores();
@@ -51,28 +51,34 @@ record EnsembleCertificate(SecretStore secrets, Clock clock, Desired desired, Ce
                 : State.CURRENT;
     }
 
-    /** A certificate of a new CA waits until every server has restarted with that CA: only a restart proves that a server trusts it. */
+    /**
+     * A certificate from a new CA waits until every server has restarted with that CA, because only a restart proves
+     * that a server trusts it.
+     */
     private boolean awaitsRestart(CertificateSecret source, Optional<Secret> stores, BooleanSupplier restarted) {
-        return ofOtherAuthority(source, stores)
+        return currentIfCaChanges(source, stores)
                         .filter(checked(source)::isAcceptedBy)
                         .isPresent()
                 && !restarted.getAsBoolean();
     }
 
-    /** Returns what the stores get next. If the servers do not trust the CA of the new certificate yet, they get only the CAs. */
+    /**
+     * Returns the stores' next content. If the servers do not trust the new certificate's CA yet, they get only the
+     * CAs.
+     */
     private CertificateSecret nextStep(CertificateSecret source, Optional<Secret> stores) {
-        return ofOtherAuthority(source, stores)
-                .filter(present -> !checked(source).isAcceptedBy(present))
-                .map(present -> source.withKeyOf(stores.orElseThrow()))
+        return currentIfCaChanges(source, stores)
+                .filter(current -> !checked(source).isAcceptedBy(current))
+                .map(current -> source.withKeyOf(stores.orElseThrow()))
                 .orElse(source);
     }
 
-    private Optional<ServerCertificate> ofOtherAuthority(CertificateSecret source, Optional<Secret> stores) {
+    private Optional<ServerCertificate> currentIfCaChanges(CertificateSecret source, Optional<Secret> stores) {
         return new CertificateCheck(checked(source), stores, storesTitle(), clock.instant())
-                .ofOtherAuthority(use, desired.spec().tls().client());
+                .currentIfCaChanges(use, desired.spec().tls().client());
     }
 
-    /** Returns the certificate of a Secret in which {@link #problem} found nothing wrong. */
+    /** Returns the certificate of a Secret that has passed {@link #problem}. */
     private static ServerCertificate checked(CertificateSecret source) {
         try {
             return source.certificate();
@@ -81,41 +87,44 @@ record EnsembleCertificate(SecretStore secrets, Clock clock, Desired desired, Ce
         }
     }
 
-    /** Returns the certificate that is to replace the present one, if there is another. */
+    /** Returns the source certificate if it differs from the one in the stores. */
     private Optional<CertificateSecret> next(Secret stores) {
         return source().filter(source -> !source.digest().equals(CertificateSecret.source(stores)));
     }
 
-    /** Returns the certificate as servers have it; empty if they have none. */
+    /** Returns the certificate that the servers use; empty if they have none. */
     Optional<CertificateInUse> inUse() {
         return stores().flatMap(stores -> CertificateSecret.validity(stores, clock.instant())
                 .map(valid -> new CertificateInUse(
                         use.toString(), sourceTitle(), valid.begins(), valid.expires(), refusal(stores))));
     }
 
-    /** What the spec no longer asks for may be refused without consequence. */
+    /**
+     * Returns why the source certificate is rejected, or an empty string. A certificate that the spec no longer asks
+     * for is not checked.
+     */
     private String refusal(Secret stores) {
-        if (!isWanted()) {
+        if (!isDesired()) {
             return "";
         }
         Optional<CertificateSecret> next = next(stores);
         Optional<String> refusal =
                 denial().or(() -> next.isPresent() ? problem(next.get(), Optional.of(stores)) : unfit(stores));
-        // So that a correction is seen at once
+        // Drop the cached Secrets, so that a fix is seen immediately.
         refusal.ifPresent(reason -> forget());
         return refusal.orElse("");
     }
 
-    /** The spec may ask more of a certificate than before. */
+    /** Checks the certificate in use again, because the spec's requirements may have become stricter. */
     private Optional<String> unfit(Secret stores) {
         Instant now = clock.instant();
         return CertificateSecret.inUse(stores)
-                .filter(present -> use == CertificateUse.CLIENT && !present.hasExpired(now))
-                .flatMap(present -> explained(() -> new CertificateCheck(present, Optional.empty(), "", now)
+                .filter(current -> use == CertificateUse.CLIENT && !current.hasExpired(now))
+                .flatMap(current -> explained(() -> new CertificateCheck(current, Optional.empty(), "", now)
                         .unfit(desired.spec().tls().client())));
     }
 
-    /** Makes the stores from the certificate, unless they are made or the certificate cannot be used. */
+    /** Builds the stores from the certificate, unless they are up to date or the certificate is unusable. */
     Outcome ensure(boolean inUse, BooleanSupplier restarted) {
         forget();
         if (state(inUse, restarted) == State.CURRENT) {
@@ -133,15 +142,15 @@ record EnsembleCertificate(SecretStore secrets, Clock clock, Desired desired, Ce
                             + " already exists and is not managed by ensembled: rename the ensemble, or delete the Secret");
         }
         Optional<CertificateSecret> source = source();
-        Optional<Secret> present = stores.filter(secret -> inUse);
-        Optional<String> problem = source.isEmpty() ? Optional.of(missing()) : problem(source.get(), present);
+        Optional<Secret> current = stores.filter(secret -> inUse);
+        Optional<String> problem = source.isEmpty() ? Optional.of(missing()) : problem(source.get(), current);
         return problem.isPresent()
                 ? new Outcome.Blocked(Gate.CERTIFICATE, problem.get())
-                : write(nextStep(source.get(), present), stores);
+                : write(nextStep(source.get(), current), stores);
     }
 
     private String missing() {
-        String need = isWanted()
+        String need = isDesired()
                 ? "spec.tls." + use + " requires it"
                 : "the servers need it until TLS is turned off in each of them";
         return sourceTitle() + " does not exist, and " + need + ": create it with " + CertificateSecret.CERTIFICATE
@@ -151,9 +160,11 @@ record EnsembleCertificate(SecretStore secrets, Clock clock, Desired desired, Ce
 
     private Outcome write(CertificateSecret source, Optional<Secret> stores) {
         try {
-            Secret wanted = source.stores(names(), use);
+            Secret newStores = source.stores(names(), use);
             Outcome written = secrets.write(
-                    stores.isEmpty() ? wanted : CertificateSecret.replacing(stores.get(), wanted, clock.instant()),
+                    stores.isEmpty()
+                            ? newStores
+                            : CertificateSecret.replacing(stores.get(), newStores, clock.instant()),
                     stores);
             forget();
             return written;
@@ -162,9 +173,9 @@ record EnsembleCertificate(SecretStore secrets, Clock clock, Desired desired, Ce
         }
     }
 
-    /** Returns why servers that have these stores cannot use the certificate, and what to do; empty if they can. */
-    private Optional<String> problem(CertificateSecret source, Optional<Secret> former) {
-        return explained(() -> new CertificateCheck(source.certificate(), former, storesTitle(), clock.instant())
+    /** Returns why servers with these stores cannot use the certificate, and what to do; empty if they can. */
+    private Optional<String> problem(CertificateSecret source, Optional<Secret> currentStores) {
+        return explained(() -> new CertificateCheck(source.certificate(), currentStores, storesTitle(), clock.instant())
                 .problem(use, desired.spec().tls().client()));
     }
 
@@ -180,7 +191,7 @@ record EnsembleCertificate(SecretStore secrets, Clock clock, Desired desired, Ce
         }
     }
 
-    /** Why the certificate or its stores may not be read; empty if both may. */
+    /** Returns why the daemon may not read the certificate or its stores; empty if it may read both. */
     Optional<String> denial() {
         String namespace = desired.id().namespace();
         return secrets.denial(namespace, names().certificate(use))

@@ -4,14 +4,14 @@ import dev.ensembled.reconciler.cycle.Outcome;
 import io.fabric8.kubernetes.api.model.Secret;
 import java.util.Optional;
 
-/** Where a platform has the Secrets of its ensembles. Thread-safe. */
+/** A platform's storage for its ensembles' Secrets. Thread-safe. */
 public interface SecretStore {
-    /** Returns a Secret, perhaps as it was read some time ago; empty if it does not exist, or {@linkplain #denial may not be read}. */
+    /** Returns a Secret, possibly from a cache; empty if it does not exist or {@linkplain #denial may not be read}. */
     Optional<Secret> get(String namespace, String name);
 
     /**
-     * Returns why a Secret may not be read, and what to do; empty if it may. That holds only the change that needs the Secret, and must not
-     * fail an observation (docs/invariants.md, rule 13).
+     * Returns why a Secret may not be read, and what to do; empty if it may. A denial blocks only the change that needs
+     * the Secret, and must not fail an observation (docs/invariants.md, rule 13).
      */
     default Optional<String> denial(String namespace, String name) {
         return Optional.empty();
@@ -25,11 +25,11 @@ public interface SecretStore {
      *
      * @param before the Secret as it was read; empty if it did not exist
      */
-    Outcome write(Secret wanted, Optional<Secret> before);
+    Outcome write(Secret desired, Optional<Secret> before);
 
-    /** Returns what people call a Secret, for messages. */
+    /** Returns a Secret's name as it should appear in messages. */
     String title(String namespace, String name);
 
-    /** Returns where a person finds how to make a certificate, as the end of a sentence. */
+    /** Returns a hint on how to create a certificate, phrased to follow "for example". */
     String exampleOfCertificate();
 }

@@ -26,9 +26,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Gives the servers of each ensemble their certificates: from the Secrets {@code NAME-quorum-tls} and {@code NAME-client-tls}, which a
- * person or cert-manager writes, to the stores that servers read. A certificate that servers cannot use is not put into their stores.
- * Thread-safe.
+ * Provides each ensemble's servers with their certificates. It converts the Secrets {@code NAME-quorum-tls} and {@code
+ * NAME-client-tls}, which a user or cert-manager writes, to the key and trust stores that servers read. An unusable
+ * certificate never reaches the stores. Thread-safe.
  */
 public final class ServerCertificates {
     private final SecretStore secrets;
@@ -43,20 +43,20 @@ public final class ServerCertificates {
         return new EnsembleCertificate(secrets, clock, desired, use);
     }
 
-    /** When TLS between the servers is turned off, they need their certificate until none of them connects with it. */
+    /** While quorum TLS is being turned off, servers need the certificate until none of them connects with it. */
     private List<EnsembleCertificate> needed(Desired desired, Set<CertificateUse> inUse) {
         return Arrays.stream(CertificateUse.values())
                 .map(use -> of(desired, use))
-                .filter(certificate -> certificate.isWanted()
+                .filter(certificate -> certificate.isDesired()
                         || (certificate.use() == CertificateUse.QUORUM && inUse.contains(CertificateUse.QUORUM)))
                 .toList();
     }
 
     /**
-     * Returns the states of the stores that servers need, compared with their certificates.
+     * Returns the states of the required stores, compared with their certificates.
      *
-     * @param inUse what servers have certificates for now
-     * @param running the aspects of each server that exists
+     * @param inUse the uses for which servers currently have certificates
+     * @param running the aspects of each existing server
      */
     public List<ObjectState> states(
             Desired desired, Set<CertificateUse> inUse, Supplier<List<Map<String, String>>> running) {
@@ -67,9 +67,9 @@ public final class ServerCertificates {
     }
 
     /**
-     * Returns the certificates that servers need, as they have them.
+     * Returns the required certificates, in the versions that the servers use.
      *
-     * @param inUse what servers have certificates for now
+     * @param inUse the uses for which servers currently have certificates
      */
     public List<CertificateInUse> inUse(Desired desired, Set<CertificateUse> inUse) {
         return needed(desired, inUse).stream()
@@ -78,10 +78,10 @@ public final class ServerCertificates {
     }
 
     /**
-     * Makes the stores from each usable certificate that servers need, and returns the first failure.
+     * Builds the stores from each required certificate that is usable, and returns the first failure.
      *
-     * @param inUse what servers have certificates for now
-     * @param running the aspects of each server that exists
+     * @param inUse the uses for which servers currently have certificates
+     * @param running the aspects of each existing server
      */
     public Outcome ensure(Desired desired, Set<CertificateUse> inUse, Supplier<List<Map<String, String>>> running) {
         Outcome outcome = new Outcome.Applied();
@@ -102,36 +102,41 @@ public final class ServerCertificates {
         };
     }
 
-    /** Adds digests of what the certificates have, because servers are restarted when they get others. */
+    /** Adds certificate digests, so that a change that servers cannot reload restarts them. */
     public ServerTls withCertificates(Desired desired, ServerTls tls) {
-        Map<CertificateUse, String> restartedFor = new EnumMap<>(CertificateUse.class);
+        Map<CertificateUse, String> digests = new EnumMap<>(CertificateUse.class);
         for (CertificateUse use : CertificateUse.values()) {
             // The daemon may read only those Secrets that an ensemble needs.
             if (tls.uses(use)) {
                 Optional<Secret> stores = of(desired, use).stores();
-                if (!isReadAgain(desired, use)) {
-                    restartedFor.put(use, stores.map(CertificateSecret::source).orElse(""));
+                if (!supportsHotReload(desired, use)) {
+                    digests.put(use, stores.map(CertificateSecret::source).orElse(""));
                 } else if (tls.accepts(use)) {
-                    restartedFor.put(
-                            use, stores.map(CertificateSecret::authorities).orElse(""));
+                    digests.put(use, stores.map(CertificateSecret::authorities).orElse(""));
                 }
             }
         }
-        return new ServerTls(tls.client(), tls.quorum(), restartedFor);
+        return new ServerTls(tls.client(), tls.quorum(), digests);
     }
 
-    /** Whether servers notice another certificate. Until 3.8.4, they read that for clients only when they start (ZOOKEEPER-4546). */
-    private static boolean isReadAgain(Desired desired, CertificateUse use) {
+    /**
+     * Whether servers reload a changed certificate. Up to 3.8.4, they read the client port's certificate only at
+     * startup (ZOOKEEPER-4546).
+     */
+    private static boolean supportsHotReload(Desired desired, CertificateUse use) {
         return use != CertificateUse.CLIENT || !desired.spec().version().matches("3\\.8\\.[0-4]");
     }
 
-    /** Returns what connections with TLS to the servers of an ensemble need; empty if they have no certificate for clients. */
+    /**
+     * Returns the credentials for TLS connections to an ensemble's servers; empty if they have no certificate for
+     * clients.
+     */
     public Optional<TlsAccess> access(Desired desired) {
         Optional<ClientTls> port = Optional.ofNullable(desired.spec().tls().client());
         Optional<Secret> stores = of(desired, CertificateUse.CLIENT).stores();
-        // Until its restart, a server may need a certificate that the spec no longer asks for; one that it would refuse
-        // is not presented
-        boolean identifies = port.filter(client -> client.authentication() != Authentication.Need)
+        // Until it restarts, a server may require a client certificate although the spec no longer does. Never present
+        // one that it would reject.
+        boolean presentsCertificate = port.filter(client -> client.authentication() != Authentication.Need)
                         .isEmpty()
                 || stores.flatMap(CertificateSecret::inUse)
                         .filter(certificate -> certificate.isAcceptedBy(certificate))
@@ -139,15 +144,15 @@ public final class ServerCertificates {
         try {
             return stores.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(CertificateSecret.access(stores.get(), identifies));
+                    : Optional.of(CertificateSecret.access(stores.get(), presentsCertificate));
         } catch (UnusableCertificateException e) {
             return Optional.empty();
         }
     }
 
     /**
-     * Returns what a connection to an AdminServer needs, which has the certificate for the other servers; empty if it has no TLS. An
-     * AdminServer reads its certificate only when it starts, so all certificates of the authorities are accepted.
+     * Returns the credentials for connecting to an AdminServer, which uses the quorum certificate; empty if it has no
+     * TLS. An AdminServer reads its certificate only at startup, so any certificate from the CAs is accepted.
      */
     public Optional<TlsAccess> accessToAdminServers(Desired desired) {
         if (TlsSpec.OF_ADMIN_SERVER.stream()

@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The Secrets {@code NAME-users}, in which a person writes the users of clients. They are only read. Thread-safe. */
+/**
+ * Reads the Secrets {@code NAME-users}, in which an administrator lists the client users and their passwords. These
+ * Secrets are never written. Thread-safe.
+ */
 public record UserSecrets(SecretStore secrets) {
 
     /** Returns the users with their passwords; empty if the spec asks for none, or there is no such Secret. */
@@ -22,15 +25,16 @@ public record UserSecrets(SecretStore secrets) {
     }
 
     /**
-     * Returns the users with which servers start now: those of the Secret or, while it cannot be used, those that the servers have.
+     * Returns the users that a server would start with now. While the Secret is unusable, these are the users that the
+     * servers already have.
      *
-     * @param salt a secret without which guessed passwords cannot be compared with the fingerprint
-     * @param inUse the fingerprint of the users that the servers have; empty if they have none yet
+     * @param salt a secret value that keeps guessed passwords from being checked against the fingerprint
+     * @param inUse the fingerprint of the servers' current users; empty if they have none yet
      */
     public SaslUsers of(Desired desired, String salt, Optional<String> inUse) {
-        SaslUsers wanted = SaslUsers.of(desired);
-        if (!wanted.used()) {
-            return wanted;
+        SaslUsers desiredUsers = SaslUsers.of(desired);
+        if (!desiredUsers.used()) {
+            return desiredUsers;
         }
         Map<String, String> passwords = data(desired).orElse(Map.of());
         if (inUse.isPresent() && problem(passwords).isPresent()) {
@@ -43,7 +47,7 @@ public record UserSecrets(SecretStore secrets) {
                         : CanonicalJson.digest(Map.of("salt", salt, "secret", uid(desired), "passwords", passwords)));
     }
 
-    /** Checks that servers can use the users that the spec asks for, as they are now: the pods read the Secret, too. */
+    /** Checks that servers can use the desired users. Bypasses the cache, because the pods read the Secret directly. */
     public Outcome check(Desired desired) {
         ObjectNames names = ObjectNames.of(desired);
         secrets.forget(names.id().namespace(), names.users());
@@ -53,7 +57,7 @@ public record UserSecrets(SecretStore secrets) {
                 .orElseGet(Outcome.Applied::new);
     }
 
-    /** Returns why servers cannot use the users that the spec asks for, and what to do; empty if they can. */
+    /** Returns why servers cannot use the desired users, and what to do; empty if they can. */
     public Optional<String> problem(Desired desired) {
         if (!SaslUsers.of(desired).used()) {
             return Optional.empty();
@@ -62,7 +66,7 @@ public record UserSecrets(SecretStore secrets) {
         Optional<String> problem = denial(desired)
                 .or(() -> problem(data(desired).orElse(Map.of()))
                         .map(unusable -> secrets.title(names.id().namespace(), names.users()) + " " + unusable));
-        // So that a correction is seen at once
+        // Drop the cached Secret, so that a fix is seen immediately.
         problem.ifPresent(unusable -> secrets.forget(names.id().namespace(), names.users()));
         return problem;
     }
@@ -90,7 +94,10 @@ public record UserSecrets(SecretStore secrets) {
                 .findFirst();
     }
 
-    /** A server that started while the Secret did not exist has no users, so it is restarted when there is another one. */
+    /**
+     * The UID is part of the fingerprint, so that a recreated Secret restarts the servers: one that started while the
+     * Secret was missing has no users.
+     */
     private String uid(Desired desired) {
         ObjectNames names = ObjectNames.of(desired);
         return secrets.get(names.id().namespace(), names.users())
@@ -98,7 +105,10 @@ public record UserSecrets(SecretStore secrets) {
                 .orElse("");
     }
 
-    /** Without the line break at the end, which editors and {@code echo} add, as {@code start.sh} reads it. */
+    /**
+     * Returns the passwords as {@code start.sh} reads them: without the trailing line break that editors and {@code
+     * echo} add.
+     */
     private Optional<Map<String, String>> data(Desired desired) {
         ObjectNames names = ObjectNames.of(desired);
         return secrets.get(names.id().namespace(), names.users())

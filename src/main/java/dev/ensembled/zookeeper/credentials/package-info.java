@@ -1,6 +1,6 @@
 /**
- * What people give to the servers of an ensemble in Secrets: certificates, and the users of clients. Checks them, and
- * makes what servers read of them. A platform decides where Secrets are:
- * {@link dev.ensembled.zookeeper.credentials.SecretStore}.
+ * The credentials that users supply in Secrets: certificates and client users. This package validates them, and
+ * converts them to the form that servers read. Each platform stores Secrets in its own {@link
+ * dev.ensembled.zookeeper.credentials.SecretStore}.
  */
 package dev.ensembled.zookeeper.credentials;
