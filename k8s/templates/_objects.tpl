@@ -21,7 +21,8 @@ does with them.
 {{/* Changes .object by the patches of .components. */}}
 {{- define "ensembled.patch" }}
 {{- $object := .object }}
-{{- range .components }}
+{{- range $name, $component := .components }}
+{{- include "ensembled.checkComponent" (dict "name" $name "component" $component) }}
 {{- range .patches }}
 {{- if regexMatch (printf "^(%s)$" .target.kind) $object.kind }}
 {{- if hasPrefix "-" .patch }}

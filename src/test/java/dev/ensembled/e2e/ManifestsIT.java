@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import dev.ensembled.Tools;
 import dev.ensembled.e2e.harness.Command;
 import dev.ensembled.e2e.harness.GitRepo;
 import dev.ensembled.e2e.harness.Helm;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What kustomize and Helm make of k8s/, without a cluster. */
+@Tag("integration")
 class ManifestsIT {
     private static final Path K8S = TestCluster.root().resolve("k8s");
     private static final Path INSTALLATIONS = TestCluster.root().resolve("src/test/resources/installations");
@@ -39,8 +42,7 @@ class ManifestsIT {
 
         Set<String> chart = fields(
                 template("--values", settings.resolve("values.yaml").toString()).run());
-        Set<String> overlay =
-                fields(TestCluster.kubectl("kustomize", settings.toString()).run());
+        Set<String> overlay = fields(kustomize(settings));
 
         assertThat(without(overlay, chart)).as("only in the chart").isEmpty();
         assertThat(without(chart, overlay))
@@ -150,6 +152,45 @@ class ManifestsIT {
         Command template = template("--set", value);
 
         assertThatThrownBy(template::run).hasMessageContaining(message);
+    }
+
+    /** Each row edits a component that works, so that Kustomize would render something that the chart cannot. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "traces      | op: add             | op: replace           | the op replace",
+                "all-secrets | op: add             | op: remove            | the op remove",
+                "traces      | /spec/egress/-      | /spec/egress/0        | the path /spec/egress/0",
+                "traces      | kind: NetworkPolicy | kind: Service         | the target",
+                "traces      | name: ensembled     | name: other           | the target",
+                "traces      | name: ensembled     | labelSelector: a=b    | the field labelSelector",
+                "traces      | patch:              | path:                 | the field path",
+                "traces      | patches:            | replacements:         | the field replacements",
+                "open-http   | {kind: Deployment   | {kind: NetworkPolicy  | a strategic merge patch of a NetworkPolicy",
+                "open-http   | containers:         | initContainers:       | the field initContainers",
+                "open-http   | - name: ensembled   | - name: sidecar       | the container sidecar",
+                "open-http   | env:                | ports:                | the field ports",
+                "open-http   | value: \"true\"       | $patch: delete        | the field $patch"
+            })
+    void chartRejectsAPatchThatItDoesNotSupport(String component, String before, String after, String unsupported)
+            throws IOException {
+        Path chart = directory.resolve("k8s");
+        Command.of("cp", "-r", K8S.toString(), chart.toString()).run();
+        Path file = chart.resolve("components/" + component + "/kustomization.yaml");
+        Files.writeString(file, Files.readString(file).replace(before, after));
+
+        Command template = Helm.helm("template", "ensembled", chart.toString(), "--set=components={" + component + "}");
+
+        assertThatThrownBy(template::run)
+                .hasMessageContaining("components/" + component + ": the chart does not support " + unsupported);
+    }
+
+    @Test
+    void chartSupportsEveryComponent() {
+        String components = String.join(",", K8S.resolve("components").toFile().list());
+
+        assertThat(template("--set=components={" + components + "}").run()).contains("kind: Deployment");
     }
 
     @ParameterizedTest
@@ -288,6 +329,12 @@ class ManifestsIT {
     private String kustomize(String kustomization) throws IOException {
         Path k8s = directory.toRealPath().relativize(K8S.toRealPath());
         Files.writeString(directory.resolve("kustomization.yaml"), kustomization.replace("K8S", k8s.toString()));
-        return TestCluster.kubectl("kustomize", directory.toString()).run();
+        return kustomize(directory);
+    }
+
+    /** Uses the kubectl on the path, because the test cluster's own may not be built yet. */
+    private static String kustomize(Path overlay) {
+        Tools.requireProgram("kubectl", "it from https://kubernetes.io or conda-forge (kubernetes-client)");
+        return Command.of("kubectl", "kustomize", overlay.toString()).run();
     }
 }
