@@ -62,7 +62,7 @@ public final class Peer implements BeforeAllCallback, AfterTestExecutionCallback
         script.and("up", name).within(START_TIMEOUT).run();
     }
 
-    /** The script needs a recent kubectl (1.32 cannot read its YAML), so it gets the test cluster's own. */
+    /** Gives the script the test cluster's kubectl, which has the version of the API server. */
     private Path directoryWithKubectl() throws IOException {
         Path bin = Files.createDirectory(directory.resolve("bin"));
         if (TestCluster.script().isPresent()) {
