@@ -1,8 +1,10 @@
-# What takes too long for each change: every test, long fuzzing, scenarios on kind, and the simulation with a new seed. To repeat a run: docs/testing.md.
+# What takes too long for each change: long fuzzing, every scenario on the test cluster, the main scenarios on kind, and the simulation with
+# a new seed. To repeat a run: docs/testing.md.
 name: Nightly
 on:
   schedule:
     - cron: "17 2 * * *"
+  workflow_call:
   workflow_dispatch:
     inputs:
       seed:
@@ -18,8 +20,8 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 240
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@34e114876b0b11c390a56381ad16ebd13914f8d5 # v4.3.1
+      - uses: actions/setup-java@c5195efecf7bdfc987ee8bae7a71cb8b11521c00 # v4.7.1
         with:
           distribution: temurin
           java-version: 17
@@ -30,25 +32,39 @@ jobs:
       - run: >-
           bash .ci/run -De2e.all -Dfuzz.seconds=600 -Dgrowth.commits=20000
           -Dsurefire.rerunFailingTestsCount=0 -Dfailsafe.rerunFailingTestsCount=0
+  cluster:
+    runs-on: ubuntu-latest
+    timeout-minutes: 360
+    # The test cluster needs Debian 12, Go and root. Its state is on a volume, because overlay mounts cannot be nested.
+    container:
+      image: golang:1.26-bookworm
+      options: --privileged --cgroupns=host --init
+      volumes: [/var/tmp]
+    env:
+      # With this variable, .ci/run fails if the cluster cannot run, instead of skipping the scenarios.
+      ENSEMBLED_TEST_CLUSTER: src/test/cluster/cluster
+    steps:
+      - uses: actions/checkout@34e114876b0b11c390a56381ad16ebd13914f8d5 # v4.3.1
+        with:
+          fetch-depth: 0 # the upgrade tests build earlier releases
+      - uses: mamba-org/setup-micromamba@v2
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: bash .ci/run -De2e.all
   kind:
     runs-on: ubuntu-latest
     timeout-minutes: 150
     strategy:
       fail-fast: false
       matrix:
-        # The node images of the release of kind below.
+        # The node images of the kind release that .ci/kind installs.
         kubernetes: [1.32.8, 1.33.4, 1.34.0]
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@34e114876b0b11c390a56381ad16ebd13914f8d5 # v4.3.1
+      - uses: actions/setup-java@c5195efecf7bdfc987ee8bae7a71cb8b11521c00 # v4.7.1
         with:
           distribution: temurin
           java-version: 17
           cache: maven
-      - name: Install kind
-        run: |
-          GOBIN=$RUNNER_TEMP/bin go install sigs.k8s.io/kind@v0.30.0
-          echo "$RUNNER_TEMP/bin" >>"$GITHUB_PATH"
       - run: bash .ci/kind ${{ matrix.kubernetes }}
       - if: failure()
         run: tail -n 400 target/e2e/failed-*.log
@@ -56,8 +72,8 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@34e114876b0b11c390a56381ad16ebd13914f8d5 # v4.3.1
+      - uses: actions/setup-java@c5195efecf7bdfc987ee8bae7a71cb8b11521c00 # v4.7.1
         with:
           distribution: temurin
           java-version: 17

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands on a real cluster, in which no daemon serves their namespace. */
-@Tag("cluster")
+@Tag("api-server")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ClusterCommandsIT {
     private static final String RESOURCE =

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** People with and without rights, while the environment has the credentials of an administrator, as the daemon has its own. */
-@Tag("cluster")
+@Tag("api-server")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ClusterLoginsIT {
     private static final String RESOURCE =

@@ -22,9 +22,11 @@ import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The record in a real cluster, with the rights of k8s/base and no others. */
+@Tag("api-server")
 class AcceptedCommitsConfigMapIT {
     private static final Path RIGHTS = Path.of("../k8s/base/source-history.yaml");
     private static final AcceptedCommit FIRST =

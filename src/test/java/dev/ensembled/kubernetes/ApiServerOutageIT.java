@@ -22,7 +22,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** Needs a cluster whose API server can be stopped: ENSEMBLED_TEST_CLUSTER names the command that stops it. */
 @Isolated("breaks parts of the cluster")
-@Tag("cluster")
 @EnabledIfEnvironmentVariable(
         named = "ENSEMBLED_TEST_CLUSTER",
         matches = ".+",

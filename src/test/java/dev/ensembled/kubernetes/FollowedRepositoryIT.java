@@ -17,10 +17,12 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What commits of a repository change in the resources of a real cluster. */
+@Tag("api-server")
 class FollowedRepositoryIT extends StoreFixture {
     @Test
     void onlyTheRecordedRepositoryRemovesAnEnsemble(@TempDir Path directory) throws Exception {

@@ -20,11 +20,9 @@ import java.time.Clock;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 
 /** A platform in a namespace of a real cluster, with the reads and changes that its tests need. */
-@Tag("cluster")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class KubernetesFixture {
     static final YAMLMapper YAML = new YAMLMapper();

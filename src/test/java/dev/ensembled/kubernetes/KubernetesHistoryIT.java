@@ -21,9 +21,11 @@ import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Rollout histories in the ConfigMaps of a real cluster. */
+@Tag("api-server")
 class KubernetesHistoryIT extends StoreFixture {
     private static final History HISTORY = new History(List.of(new RecordedCommit(
             "abc123",

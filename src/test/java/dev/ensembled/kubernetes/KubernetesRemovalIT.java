@@ -9,9 +9,11 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What remains of an ensemble when its resource is deleted from a real cluster. */
+@Tag("api-server")
 class KubernetesRemovalIT extends StoreFixture {
     @Test
     void finalizerIsSetExactlyWhileThePolicyIsDelete() {

@@ -28,9 +28,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Specs, sources, status and events of ensembles in the resources of a real cluster. */
+@Tag("api-server")
 class KubernetesStoreIT extends StoreFixture {
     private static final RolloutStatus NOTHING_OUTDATED = new RolloutStatus(null, null, null, null, 0);
 

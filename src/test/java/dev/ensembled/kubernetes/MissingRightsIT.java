@@ -43,9 +43,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The daemon's cycles with a Role that lacks some rights, until a person gives them. */
+@Tag("api-server")
 class MissingRightsIT extends StoreFixture {
     private static final Set<String> MISSING = Set.of("secrets", "controllerrevisions");
 

@@ -27,11 +27,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 
 /** The store of a real cluster, in which each test has its own ensemble; its servers need not run. */
-@Tag("cluster")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class StoreFixture {
     static final SourceStatus SYNCED = new SourceStatus(

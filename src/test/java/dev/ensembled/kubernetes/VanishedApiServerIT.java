@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The watches of the cache, over connections that neither carry anything nor end. */
-@Tag("cluster")
+@Tag("api-server")
 @Tag("long")
 class VanishedApiServerIT {
     private static final String RIGHTS =

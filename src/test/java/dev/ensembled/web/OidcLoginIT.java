@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The packaged daemon, Debian's Chromium and an OpenID provider whose tokens the API server accepts. */
-@Tag("cluster")
+@Tag("api-server")
 class OidcLoginIT {
 
     private final KubernetesClient admin = TestCluster.connect();

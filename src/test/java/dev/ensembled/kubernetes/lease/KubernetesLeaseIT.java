@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Replicas that share a Lease in a real cluster, with the rights of the component high-availability and no others. */
+@Tag("api-server")
 class KubernetesLeaseIT {
     private static final Path COMPONENT = Path.of("../k8s/components/high-availability/lease.yaml");
     private static final String LEASE = "ensembled-leader";
