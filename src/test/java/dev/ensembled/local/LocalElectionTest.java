@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Elections among real servers, none of which is restarted. */
 @Tag("long")
+@Tag("integration")
 @Timeout(300)
 class LocalElectionTest {
     private static final Desired DESIRED = Desired.of(
