@@ -126,7 +126,7 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- The fixtures that the daemon's tests share: golden files, sketches of observations, and the conformance scenarios. -->
+        <!-- The fixtures that the daemon's tests share: a clock, golden files, sketches of observations, and the conformance scenarios. -->
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
@@ -135,6 +135,7 @@
             <configuration>
               <includes>
                 <include>dev/ensembled/reconciler/conformance/*.class</include>
+                <include>dev/ensembled/reconciler/FakeClock.class</include>
                 <include>dev/ensembled/reconciler/Golden.class</include>
                 <include>dev/ensembled/reconciler/Scene.class</include>
                 <include>dev/ensembled/reconciler/*Sketch.class</include>

@@ -7,6 +7,7 @@ import dev.ensembled.Retained;
 import dev.ensembled.backup.destination.Catalog;
 import dev.ensembled.backup.destination.Destination;
 import dev.ensembled.backup.destination.Destinations;
+import dev.ensembled.reconciler.SpecSketch;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Backups;
 import dev.ensembled.reconciler.observed.Backups.Filling;
@@ -25,7 +26,6 @@ import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.RestoreSpec;
 import dev.ensembled.reconciler.state.InMemoryState;
-import dev.ensembled.stub.SpecBuilder;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -197,7 +197,7 @@ class BackupRunsTest {
     }
 
     private static EnsembleSpec keepingIn(String destination) {
-        return SpecBuilder.voters(3)
+        return SpecSketch.of(3)
                 .config(Map.of("extendedTypesEnabled", "true"))
                 .backup(new BackupSpec(null, null, null, destination))
                 .build();
@@ -347,7 +347,7 @@ class BackupRunsTest {
                 id -> {});
         Desired kafka = desired(
                 KAFKA,
-                SpecBuilder.voters(3)
+                SpecSketch.of(3)
                         .backup(new BackupSpec(null, null, new BackupSpec.Keep(1, 0, 0), null))
                         .build());
         await(kafka, status -> status.backups().size() == 1);
@@ -466,7 +466,7 @@ class BackupRunsTest {
     void backupThatCannotBeUsedIsRefusedWithWhatToDo(
             String namespace, String destination, String version, boolean extended, String todo) {
         backUp("own");
-        EnsembleSpec spec = SpecBuilder.voters(3)
+        EnsembleSpec spec = SpecSketch.of(3)
                 .version(version)
                 .config(extended ? Map.of("extendedTypesEnabled", "true") : Map.of())
                 .build();
@@ -521,7 +521,7 @@ class BackupRunsTest {
     void leftoversOfACancelledRestoreAreRemovedAlsoIfTheFirstAttemptsFail() {
         data.hasLeftovers = true;
         data.failingCleanups.set(2);
-        Desired withoutBackups = desired(KAFKA, SpecBuilder.voters(3).build());
+        Desired withoutBackups = desired(KAFKA, SpecSketch.of(3).build());
         EnsembleStatus cancelled =
                 EnsembleStatus.empty().withMemory(EnsembleStatus.Memory.NOTHING.handledRestore("cancel,1"));
 

@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ensembled.local.store.LocalStore;
+import dev.ensembled.reconciler.SpecSketch;
+import dev.ensembled.reconciler.StatusSketch;
 import dev.ensembled.reconciler.rollout.decision.Gate;
 import dev.ensembled.reconciler.spec.model.Backup;
 import dev.ensembled.reconciler.spec.model.BackupSpec;
@@ -21,8 +23,6 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
 import dev.ensembled.reconciler.spec.model.Requests;
 import dev.ensembled.reconciler.spec.model.RestoreSpec;
 import dev.ensembled.reconciler.spec.model.ZooKeeperEnsemble;
-import dev.ensembled.stub.SpecBuilder;
-import dev.ensembled.stub.StatusBuilder;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -63,7 +63,7 @@ class BackupCommandsTest {
                 .withNamespace(ID.namespace())
                 .withName(ID.name())
                 .build());
-        resource.setSpec(SpecBuilder.voters(3).backup(backup).build());
+        resource.setSpec(SpecSketch.of(3).backup(backup).build());
         store.accept(resource, SOURCE);
     }
 
@@ -80,7 +80,7 @@ class BackupCommandsTest {
     private void report(BackupStatus backup, Optional<Gate> gate, Memory memory) {
         boolean stalled = gate.filter(each -> each == Gate.DATA_LOST).isPresent();
         long generation = store.get(ID).orElseThrow().generation();
-        StatusBuilder status = StatusBuilder.bootstrapped()
+        StatusSketch status = StatusSketch.reconciled()
                 .backup(backup)
                 .source(SOURCE)
                 .conditions(condition("Ready", gate.isEmpty(), generation), condition("Stalled", stalled, generation));

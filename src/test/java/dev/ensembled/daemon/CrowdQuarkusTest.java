@@ -2,14 +2,15 @@ package dev.ensembled.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ensembled.Polling;
 import dev.ensembled.git.ConfigRepo;
+import dev.ensembled.reconciler.SpecSketch;
 import dev.ensembled.reconciler.cycle.RetryLaterException;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
-import dev.ensembled.stub.SpecBuilder;
 import dev.ensembled.stub.StubPlatform;
 import dev.ensembled.stub.StubStore;
 import io.quarkus.test.junit.QuarkusTest;
@@ -138,11 +139,8 @@ class CrowdQuarkusTest {
 
     @Test
     void aThousandBadFilesAreShownInPart() throws Exception {
-        String body = well().body();
-        for (int observed = 0; observed < 600 && !body.contains("violation-1\""); observed++) {
-            Thread.sleep(50);
-            body = well().body();
-        }
+        String body = Polling.within(Duration.ofMinutes(1))
+                .until(() -> well().body(), text -> text.contains("violation-1\""));
 
         assertThat(body).contains("\"violation-20\"").doesNotContain("\"violation-21\"");
         assertThat(body)
@@ -232,7 +230,7 @@ class CrowdQuarkusTest {
 
         private static StoredEnsemble accepted(int number) {
             EnsembleId id = new EnsembleId("crowd", "e" + number);
-            return accepted(id, SpecBuilder.voters(1).build(), EnsembleStatus.empty());
+            return accepted(id, SpecSketch.of(1).build(), EnsembleStatus.empty());
         }
 
         @Override

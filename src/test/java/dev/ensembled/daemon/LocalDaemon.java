@@ -3,6 +3,7 @@ package dev.ensembled.daemon;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.ensembled.FreePorts;
+import dev.ensembled.Polling;
 import dev.ensembled.cli.LocalDirectory;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -157,14 +158,8 @@ final class LocalDaemon {
         return dir.resolve("output.log");
     }
 
-    static void eventually(String what, Condition condition) throws Exception {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.holds()) {
-            if (System.nanoTime() > deadline) {
-                throw new AssertionError("not in " + TIMEOUT + ": " + what);
-            }
-            Thread.sleep(100);
-        }
+    static void eventually(String what, Condition condition) {
+        Polling.within(TIMEOUT).pollInterval(Duration.ofMillis(100)).alias(what).until(condition::holds);
     }
 
     /** Waits until each of these ensembles is settled, and its endpoints are published, which is a moment later. */

@@ -2,6 +2,7 @@ package dev.ensembled.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ensembled.Polling;
 import dev.ensembled.local.LocalEnsemble;
 import dev.ensembled.local.LocalPlatform;
 import dev.ensembled.reconciler.cycle.ReconcileCycle;
@@ -14,6 +15,7 @@ import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -77,13 +79,9 @@ class LocalRuntimeTest {
                 runtime.platform(),
                 new ZooKeeperSanityTest(runtime::superPasswords),
                 Clock.systemUTC());
-        long end = System.nanoTime() + 50_000_000_000L;
-        while (cycle.run(ID)
+        Polling.within(Duration.ofSeconds(50)).until(() -> cycle.run(ID)
                 .filter(result -> result.decision() instanceof Decision.Done)
-                .isEmpty()) {
-            assertThat(System.nanoTime()).isLessThan(end);
-            Thread.sleep(50);
-        }
+                .isPresent());
         return runtime.pids(ID).get(1);
     }
 }

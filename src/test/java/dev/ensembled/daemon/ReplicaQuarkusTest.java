@@ -2,10 +2,12 @@ package dev.ensembled.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ensembled.Polling;
 import dev.ensembled.driver.Driver;
 import dev.ensembled.driver.leadership.Hint;
 import dev.ensembled.driver.leadership.Leadership;
 import dev.ensembled.git.history.AcceptedCommits;
+import dev.ensembled.reconciler.SpecSketch;
 import dev.ensembled.reconciler.cycle.RetryLaterException;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.CertificateInUse;
@@ -15,7 +17,6 @@ import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import dev.ensembled.source.Sources;
-import dev.ensembled.stub.SpecBuilder;
 import dev.ensembled.stub.StubPlatform;
 import dev.ensembled.stub.StubStore;
 import io.quarkus.test.junit.QuarkusTest;
@@ -36,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -89,7 +91,7 @@ class ReplicaQuarkusTest {
         @Alternative
         @Singleton
         PlatformRuntime runtime() {
-            STORE.put(KAFKA, SpecBuilder.voters(1).build());
+            STORE.put(KAFKA, SpecSketch.of(1).build());
             return new StubRuntime(STORE, TROUBLE, source -> AcceptedCommits.none(), ELECTION);
         }
     }
@@ -171,16 +173,10 @@ class ReplicaQuarkusTest {
         return get("/q/health/live").contains("\"status\": \"UP\"");
     }
 
-    private interface Condition {
-        boolean holds() throws Exception;
-    }
-
-    private static void eventually(Condition condition) throws Exception {
-        long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-        while (!condition.holds()) {
-            assertThat(System.nanoTime()).as("deadline").isLessThan(deadline);
-            Thread.sleep(50);
-        }
+    private static void eventually(Callable<Boolean> condition) {
+        Polling.within(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofMillis(50))
+                .until(condition);
     }
 
     private String get(String path) throws Exception {

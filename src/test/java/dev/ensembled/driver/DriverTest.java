@@ -3,6 +3,7 @@ package dev.ensembled.driver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ensembled.Retained;
+import dev.ensembled.reconciler.SpecSketch;
 import dev.ensembled.reconciler.cycle.ChangedMeanwhileException;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.cycle.ReconcileCycle;
@@ -14,7 +15,6 @@ import dev.ensembled.reconciler.rollout.decision.Step;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
-import dev.ensembled.stub.SpecBuilder;
 import dev.ensembled.stub.StubPlatform;
 import dev.ensembled.stub.StubStore;
 import dev.ensembled.telemetry.metrics.CycleMetrics;
@@ -369,8 +369,8 @@ class DriverTest {
         volatile Set<EnsembleId> unreadable = Set.of();
 
         Store() {
-            put(GOOD, SpecBuilder.voters(1).build());
-            put(BAD, SpecBuilder.voters(1).build());
+            put(GOOD, SpecSketch.of(1).build());
+            put(BAD, SpecSketch.of(1).build());
         }
 
         /** How often the status of an ensemble was written. */

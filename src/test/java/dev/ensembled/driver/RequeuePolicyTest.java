@@ -2,6 +2,7 @@ package dev.ensembled.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ensembled.reconciler.SpecSketch;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.cycle.ReconcileCycle;
 import dev.ensembled.reconciler.desired.Desired;
@@ -20,8 +21,6 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.RolloutSpec.Approval;
 import dev.ensembled.reconciler.spec.model.RolloutSpec.Window;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
-import dev.ensembled.stub.RolloutBuilder;
-import dev.ensembled.stub.SpecBuilder;
 import dev.ensembled.stub.StubPlatform;
 import dev.ensembled.stub.StubStore;
 import java.time.Clock;
@@ -60,7 +59,7 @@ class RequeuePolicyTest {
 
     @Test
     void closedWindowProbesNoServerUntilAPush() {
-        accept(RolloutBuilder.unsettled().window(NEVER_NOW));
+        accept(SpecSketch.of(3).windows(List.of(NEVER_NOW)));
 
         assertThat(pause()).isEqualTo(SETTLED);
         assertThat(gate()).isEqualTo("window");
@@ -68,7 +67,7 @@ class RequeuePolicyTest {
 
     @Test
     void pendingApprovalProbesNoServer() {
-        accept(RolloutBuilder.unsettled().approval(Approval.Always));
+        accept(SpecSketch.of(3).approval(Approval.Always));
 
         assertThat(pause()).isEqualTo(SETTLED);
         assertThat(gate()).isEqualTo("approval");
@@ -76,7 +75,7 @@ class RequeuePolicyTest {
 
     @Test
     void pauseProbesNoServer() {
-        accept(RolloutBuilder.unsettled().paused());
+        accept(SpecSketch.of(3).paused(true));
 
         assertThat(pause()).isEqualTo(SETTLED);
         assertThat(gate()).isEqualTo("paused");
@@ -84,7 +83,7 @@ class RequeuePolicyTest {
 
     @Test
     void budgetIsReadAtALowRate() {
-        accept(RolloutBuilder.unsettled());
+        accept(SpecSketch.of(3));
         platform.budget = 0;
 
         assertThat(pause()).isEqualTo(BLOCKED);
@@ -93,7 +92,7 @@ class RequeuePolicyTest {
 
     @Test
     void failingSanityTestIsRetriedLessOftenAfterAStall() {
-        accept(RolloutBuilder.unsettled().progressDeadline(Duration.ofMinutes(1)));
+        accept(SpecSketch.of(3).progressDeadline(Duration.ofMinutes(1)));
         platform.revision = "new";
         platform.proof = new Outcome.SanityTestFailed(Outcome.Half.WRITER, true, "NOAUTH");
 
@@ -105,7 +104,7 @@ class RequeuePolicyTest {
 
     @Test
     void awaitedServersAreProbedOften() {
-        accept(RolloutBuilder.unsettled());
+        accept(SpecSketch.of(3));
         platform.follower = new Server.NotServing("looking");
 
         assertThat(pause()).isEqualTo(ROLLING);
@@ -127,7 +126,7 @@ class RequeuePolicyTest {
 
     private static Duration pauseAfter(Duration held) {
         ReconcileCycle.Result waits = new ReconcileCycle.Result(
-                StoredEnsemble.first(ID, SpecBuilder.voters(3).build(), Optional.empty()),
+                StoredEnsemble.first(ID, SpecSketch.of(3).build(), Optional.empty()),
                 new Decision.Wait(Gate.MEMBER_DOWN, "member 3 is down", Optional.empty()),
                 Optional.empty(),
                 null,
@@ -143,11 +142,8 @@ class RequeuePolicyTest {
         return store.get(ID).orElseThrow().status();
     }
 
-    private void accept(RolloutBuilder rollout) {
-        store.put(
-                ID,
-                SpecBuilder.voters(3).rollout(rollout).build(),
-                EnsembleStatus.empty().withSanityTested("before"));
+    private void accept(SpecSketch spec) {
+        store.put(ID, spec.settle(Duration.ZERO).build(), EnsembleStatus.empty().withSanityTested("before"));
     }
 
     /** Three servers that serve at another revision than the wanted one. */

@@ -2,7 +2,6 @@ package dev.ensembled.forge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ensembled.HandClock;
 import dev.ensembled.forge.api.ChangedFile;
 import dev.ensembled.forge.api.CommitStatus;
 import dev.ensembled.forge.api.Forge;
@@ -17,6 +16,7 @@ import dev.ensembled.local.LocalEnsemble;
 import dev.ensembled.plan.EnsembleForecast;
 import dev.ensembled.plan.PlannedSource;
 import dev.ensembled.plan.Planner;
+import dev.ensembled.reconciler.FakeClock;
 import dev.ensembled.reconciler.accept.Origin;
 import dev.ensembled.reconciler.accept.SourceContext;
 import dev.ensembled.reconciler.spec.read.SpecReader;
@@ -49,7 +49,7 @@ class PullRequestPlansTest {
     private Planner planner;
     private SingleCommits commits;
     private final RecordingForge forge = new RecordingForge();
-    private final HandClock clock = new HandClock(Instant.EPOCH);
+    private final FakeClock clock = FakeClock.at(Instant.EPOCH);
     private final WriteQueue queue = new WriteQueue(clock, () -> clock.instant().toEpochMilli() * 1_000_000);
 
     private static final class RecordingForge implements Forge {

@@ -2,7 +2,6 @@ package dev.ensembled.forge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ensembled.HandClock;
 import dev.ensembled.driver.ReconcileResult;
 import dev.ensembled.forge.api.ChangedFile;
 import dev.ensembled.forge.api.CommitStatus;
@@ -10,6 +9,9 @@ import dev.ensembled.forge.api.Forge;
 import dev.ensembled.forge.api.PullRequest;
 import dev.ensembled.git.GitState;
 import dev.ensembled.git.reference.Branch;
+import dev.ensembled.reconciler.FakeClock;
+import dev.ensembled.reconciler.SpecSketch;
+import dev.ensembled.reconciler.StatusSketch;
 import dev.ensembled.reconciler.cycle.ReconcileCycle;
 import dev.ensembled.reconciler.history.History;
 import dev.ensembled.reconciler.rollout.decision.Decision;
@@ -21,8 +23,6 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus.RolloutStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import dev.ensembled.reconciler.spec.validation.Violation;
-import dev.ensembled.stub.SpecBuilder;
-import dev.ensembled.stub.StatusBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ class RolloutStatusesTest {
     private static final String FIRST = "1".repeat(40);
     private static final String SECOND = "2".repeat(40);
 
-    private final HandClock clock = new HandClock(Instant.EPOCH);
+    private final FakeClock clock = FakeClock.at(Instant.EPOCH);
     private final AtomicLong minutes = new AtomicLong();
     private final WriteQueue queue = new WriteQueue(
             clock, () -> Duration.ofMinutes(minutes.incrementAndGet()).toNanos());
@@ -118,7 +118,7 @@ class RolloutStatusesTest {
         MemberStatus[] members = IntStream.rangeClosed(1, 3)
                 .mapToObj(member -> new MemberStatus(member, "m" + member, "follower", null, null, true, null))
                 .toArray(MemberStatus[]::new);
-        EnsembleStatus status = StatusBuilder.bootstrapped()
+        EnsembleStatus status = StatusSketch.reconciled()
                 .conditions(Stream.of(conditions)
                         .map(type -> new Condition(type, "True", null, "Reason", "the message", 1L))
                         .toArray(Condition[]::new))
@@ -130,7 +130,7 @@ class RolloutStatusesTest {
                 id,
                 ReconcileResult.of(
                         new ReconcileCycle.Result(
-                                StoredEnsemble.first(id, SpecBuilder.voters(3).build(), Optional.empty())
+                                StoredEnsemble.first(id, SpecSketch.of(3).build(), Optional.empty())
                                         .with(status),
                                 new Decision.Done(),
                                 Optional.empty(),

@@ -3,10 +3,10 @@ package dev.ensembled.forge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ensembled.HandClock;
 import dev.ensembled.forge.WriteQueue.Write;
 import dev.ensembled.forge.api.ForgeFailedException;
 import dev.ensembled.forge.api.ForgeFailedException.Kind;
+import dev.ensembled.reconciler.FakeClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -15,7 +15,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class WriteQueueTest {
-    private final HandClock clock = new HandClock(Instant.EPOCH);
+    private final FakeClock clock = FakeClock.at(Instant.EPOCH);
     private final WriteQueue queue = new WriteQueue(clock, () -> clock.instant().toEpochMilli() * 1_000_000);
     private final List<String> sent = new ArrayList<>();
     private Kind failure;

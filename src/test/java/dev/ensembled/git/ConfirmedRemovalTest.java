@@ -2,10 +2,12 @@ package dev.ensembled.git;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ensembled.Polling;
 import dev.ensembled.git.history.AcceptedCommits;
 import dev.ensembled.git.settings.GitSettings;
 import dev.ensembled.git.settings.RemoteUrl;
 import dev.ensembled.local.store.LocalStore;
+import dev.ensembled.reconciler.FakeClock;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.PendingRemoval;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
@@ -16,7 +18,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
@@ -70,7 +71,7 @@ class ConfirmedRemovalTest {
                 AcceptedCommits.none(),
                 new CommitReader(new SpecReader("default", Set.of()))::read,
                 store,
-                new SteppingClock());
+                FakeClock.stepping());
         started.start();
         return started;
     }
@@ -91,15 +92,7 @@ class ConfirmedRemovalTest {
     }
 
     private static void await(BooleanSupplier reached) {
-        Instant end = Instant.now().plusSeconds(30);
-        while (!reached.getAsBoolean()) {
-            assertThat(Instant.now()).as("in time").isBefore(end);
-            try {
-                Thread.sleep(20);
-            } catch (InterruptedException e) {
-                throw new AssertionError(e);
-            }
-        }
+        Polling.within(Duration.ofSeconds(30)).until(reached::getAsBoolean);
     }
 
     private SourceStatus standing(EnsembleId id) {

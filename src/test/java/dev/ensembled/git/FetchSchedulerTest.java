@@ -2,8 +2,8 @@ package dev.ensembled.git;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ensembled.HandClock;
 import dev.ensembled.git.FetchScheduler.Task;
+import dev.ensembled.reconciler.FakeClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Random;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class FetchSchedulerTest {
     private static final Duration INTERVAL = Duration.ofMinutes(1);
 
-    private final HandClock clock = new HandClock(Instant.parse("2026-01-01T00:00:00Z"));
+    private final FakeClock clock = FakeClock.at(Instant.parse("2026-01-01T00:00:00Z"));
     private final FetchScheduler agenda = new FetchScheduler(clock, INTERVAL, new Random(7));
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.ensembled.Polling;
 import dev.ensembled.common.ExplainedException;
 import dev.ensembled.git.GitHttpServer.Behaviour;
 import dev.ensembled.git.history.AcceptedCommits;
@@ -131,9 +132,7 @@ class GitOverHttpTest {
                     Optional.empty());
             Thread thread = new Thread(attempt);
             thread.start();
-            while (server.packs() == 0) {
-                Thread.sleep(10);
-            }
+            Polling.within(Duration.ofMinutes(1)).until(() -> server.packs() > 0);
 
             assertThat(attempt.timedOut()).hasMessageContaining("while receiving objects");
 
@@ -184,9 +183,7 @@ class GitOverHttpTest {
             Thread caller = new Thread(
                     () -> assertThatThrownBy(() -> fetch(repository)).isInstanceOf(InterruptedException.class));
             caller.start();
-            while (server.requests() == 0) {
-                Thread.sleep(10);
-            }
+            Polling.within(Duration.ofMinutes(1)).until(() -> server.requests() > 0);
 
             caller.interrupt();
 
@@ -361,11 +358,8 @@ class GitOverHttpTest {
         return catchThrowableOfType(ExplainedException.class, () -> fetch(repository));
     }
 
-    private static void assertNoFetchGoesOn() throws InterruptedException {
-        for (int observed = 0; observed < 400 && fetching(); observed++) {
-            Thread.sleep(50);
-        }
-        assertThat(fetching()).as("a thread still fetches").isFalse();
+    private static void assertNoFetchGoesOn() {
+        Polling.within(Duration.ofSeconds(20)).alias("no thread fetches").until(() -> !fetching());
     }
 
     private static boolean fetching() {

@@ -3,6 +3,7 @@ package dev.ensembled.git;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.ensembled.Polling;
 import dev.ensembled.common.ExplainedException;
 import dev.ensembled.git.settings.GitSettings;
 import dev.ensembled.git.settings.RemoteUrl;
@@ -268,9 +269,7 @@ class GitRepositoryTest {
 
         Files.move(aside, head, StandardCopyOption.REPLACE_EXISTING);
         Files.newOutputStream(fifo).close();
-        for (int observed = 0; observed < 1_000 && fetchThreads() > 0; observed++) {
-            Thread.sleep(50);
-        }
+        Polling.within(Duration.ofMinutes(1)).until(() -> fetchThreads() == 0);
         assertThat(fetch(repository).files()).hasSize(1);
     }
 

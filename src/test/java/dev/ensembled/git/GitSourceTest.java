@@ -2,8 +2,11 @@ package dev.ensembled.git;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ensembled.Polling;
 import dev.ensembled.git.settings.GitSettings;
 import dev.ensembled.git.settings.RemoteUrl;
+import dev.ensembled.reconciler.FakeClock;
+import dev.ensembled.reconciler.SpecSketch;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec.DeletionPolicy;
@@ -14,7 +17,6 @@ import dev.ensembled.reconciler.spec.read.ParsedCommit;
 import dev.ensembled.reconciler.spec.read.ParsedCommit.Found;
 import dev.ensembled.reconciler.spec.read.SourceFile;
 import dev.ensembled.reconciler.spec.validation.Violation;
-import dev.ensembled.stub.SpecBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -429,17 +431,9 @@ class GitSourceTest {
     }
 
     private void awaitStore(BooleanSupplier reached) {
-        Instant end = Instant.now().plus(TIMEOUT);
-        while (!reached.getAsBoolean()) {
-            assertThat(Instant.now())
-                    .as(() -> "in time; state " + source.state())
-                    .isBefore(end);
-            try {
-                Thread.sleep(20);
-            } catch (InterruptedException e) {
-                throw new AssertionError(e);
-            }
-        }
+        Polling.within(TIMEOUT).untilAsserted(() -> assertThat(reached.getAsBoolean())
+                .as(() -> "state " + source.state())
+                .isTrue());
     }
 
     private GitSource source(String url, Function<List<SourceFile>, ParsedCommit> reader) {
@@ -455,7 +449,8 @@ class GitSourceTest {
                 Duration.ofSeconds(30),
                 GitSettings.Files.none(),
                 directory.resolve("cache"));
-        return new GitSource(settings, SourceScope.alone(settings, "here"), record, parser, store, new SteppingClock());
+        return new GitSource(
+                settings, SourceScope.alone(settings, "here"), record, parser, store, FakeClock.stepping());
     }
 
     private static ParsedCommit parse(List<SourceFile> files) {
@@ -493,7 +488,7 @@ class GitSourceTest {
     }
 
     private static EnsembleSpec spec(int voters, DeletionPolicy deletionPolicy) {
-        return SpecBuilder.voters(voters).deletionPolicy(deletionPolicy).build();
+        return SpecSketch.of(voters).deletionPolicy(deletionPolicy).build();
     }
 
     private SourceStatus synced(String commit, String path) {

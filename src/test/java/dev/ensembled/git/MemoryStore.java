@@ -1,9 +1,7 @@
 package dev.ensembled.git;
 
-import dev.ensembled.reconciler.cycle.EnsembleStore;
 import dev.ensembled.reconciler.cycle.RetryLaterException;
 import dev.ensembled.reconciler.cycle.SpecRefusedException;
-import dev.ensembled.reconciler.history.History;
 import dev.ensembled.reconciler.report.EnsembleEvent;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
@@ -12,7 +10,7 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
 import dev.ensembled.reconciler.spec.model.Requests;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import dev.ensembled.reconciler.spec.model.ZooKeeperEnsemble;
-import dev.ensembled.reconciler.state.InMemoryState;
+import dev.ensembled.stub.StubStore;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -21,10 +19,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** A store in memory that can fail. */
-final class MemoryStore implements EnsembleStore {
-    private final InMemoryState inMemory = new InMemoryState();
-    private final Map<EnsembleId, StoredEnsemble> all = new TreeMap<>();
+/** An in-memory store that records the writes of a source, and can be made to fail. */
+final class MemoryStore extends StubStore {
     private final List<String> writes = new ArrayList<>();
     private final Set<EnsembleId> broken = new HashSet<>();
     private final Map<EnsembleId, String> refusals = new TreeMap<>();
@@ -35,17 +31,12 @@ final class MemoryStore implements EnsembleStore {
         if (down) {
             throw new RetryLaterException("no answer from the API server", null);
         }
-        return List.copyOf(all.values());
-    }
-
-    @Override
-    public InMemoryState inMemory() {
-        return inMemory;
+        return super.list();
     }
 
     @Override
     public synchronized Optional<StoredEnsemble> get(EnsembleId id) {
-        return Optional.ofNullable(all.get(id));
+        return super.get(id);
     }
 
     @Override
@@ -53,7 +44,7 @@ final class MemoryStore implements EnsembleStore {
         if (broken.contains(resource.id())) {
             throw new RetryLaterException("cannot read " + resource.id(), null);
         }
-        return EnsembleStore.super.hasMetadata(resource);
+        return super.hasMetadata(resource);
     }
 
     @Override
@@ -68,13 +59,14 @@ final class MemoryStore implements EnsembleStore {
     @Override
     public synchronized void mark(EnsembleId id, SourceStatus source) {
         write("mark " + source.state(), id);
-        put(id, all.get(id).spec(), source, all.get(id).edited());
+        StoredEnsemble before = get(id).orElseThrow();
+        put(id, before.spec(), source, before.edited());
     }
 
     @Override
     public synchronized void remove(EnsembleId id, SourceStatus source) {
         write("remove", id);
-        all.remove(id);
+        delete(id);
     }
 
     @Override
@@ -83,20 +75,12 @@ final class MemoryStore implements EnsembleStore {
     }
 
     @Override
-    public History history(EnsembleId id) {
-        return History.EMPTY;
-    }
-
-    @Override
-    public void writeHistory(EnsembleId id, History before, History history) {}
-
-    @Override
     public void publish(EnsembleId id, EnsembleEvent event) {
         throw new UnsupportedOperationException("a source publishes nothing");
     }
 
     synchronized void edit(EnsembleId id, EnsembleSpec spec) {
-        StoredEnsemble before = all.get(id);
+        StoredEnsemble before = get(id).orElseThrow();
         put(id, spec, before.source().orElse(null), true);
     }
 
@@ -124,7 +108,7 @@ final class MemoryStore implements EnsembleStore {
     }
 
     synchronized Optional<SourceStatus> source(String name) {
-        return Optional.ofNullable(all.get(new EnsembleId("ns", name))).flatMap(StoredEnsemble::source);
+        return get(new EnsembleId("ns", name)).flatMap(StoredEnsemble::source);
     }
 
     private void write(String what, EnsembleId id) {
@@ -135,9 +119,7 @@ final class MemoryStore implements EnsembleStore {
     }
 
     private void put(EnsembleId id, EnsembleSpec spec, SourceStatus source, boolean edited) {
-        all.put(
-                id,
-                new StoredEnsemble(
-                        id, spec, 1, Optional.ofNullable(source), edited, Requests.NONE, EnsembleStatus.empty()));
+        put(new StoredEnsemble(
+                id, spec, 1, Optional.ofNullable(source), edited, Requests.NONE, EnsembleStatus.empty()));
     }
 }

@@ -3,6 +3,7 @@ package dev.ensembled.git;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import dev.ensembled.Polling;
 import dev.ensembled.git.history.AcceptedCommits;
 import dev.ensembled.git.reference.Branch;
 import dev.ensembled.git.reference.FixedCommit;
@@ -14,6 +15,7 @@ import dev.ensembled.git.settings.RemoteUrl;
 import dev.ensembled.git.settings.SignaturePolicy;
 import dev.ensembled.git.tree.CommitFiles;
 import dev.ensembled.local.store.LocalStore;
+import dev.ensembled.reconciler.FakeClock;
 import dev.ensembled.reconciler.accept.Origin;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
@@ -29,7 +31,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -609,7 +610,7 @@ class RemovalTest {
                 accepted,
                 new CommitReader(new SpecReader("default", Set.of()))::read,
                 store,
-                new SteppingClock());
+                FakeClock.stepping());
         sources.add(source);
         return source;
     }
@@ -649,17 +650,9 @@ class RemovalTest {
 
     private void await(GitSource source, BooleanSupplier reached) {
         begin(source);
-        Instant end = Instant.now().plus(TIMEOUT);
-        while (!reached.getAsBoolean()) {
-            assertThat(Instant.now())
-                    .as(() -> "in time; state " + source.state())
-                    .isBefore(end);
-            try {
-                Thread.sleep(20);
-            } catch (InterruptedException e) {
-                throw new AssertionError(e);
-            }
-        }
+        Polling.within(TIMEOUT).untilAsserted(() -> assertThat(reached.getAsBoolean())
+                .as(() -> "state " + source.state())
+                .isTrue());
     }
 
     private static Arguments stays(String what, String file, Consumer<ConfigRepo> change) {

@@ -2,23 +2,24 @@ package dev.ensembled.git;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ensembled.Polling;
 import dev.ensembled.git.settings.GitSettings;
 import dev.ensembled.git.settings.RemoteUrl;
 import dev.ensembled.git.settings.SignaturePolicy;
 import dev.ensembled.git.settings.SignaturePolicy.Required;
 import dev.ensembled.git.signature.OpenPgpTestKey;
 import dev.ensembled.git.signature.SshTestKey;
+import dev.ensembled.reconciler.FakeClock;
+import dev.ensembled.reconciler.SpecSketch;
 import dev.ensembled.reconciler.spec.model.ZooKeeperEnsemble;
 import dev.ensembled.reconciler.spec.read.CommitReader;
 import dev.ensembled.reconciler.spec.read.ParsedCommit;
 import dev.ensembled.reconciler.spec.read.ParsedCommit.Found;
 import dev.ensembled.reconciler.spec.read.SourceFile;
-import dev.ensembled.stub.SpecBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -149,7 +150,7 @@ class SignedCommitsTest {
                 new MemoryRecord(),
                 (files, goOn) -> new CommitReader.Complete(parse(files)),
                 store,
-                new SteppingClock());
+                FakeClock.stepping());
         source.start();
     }
 
@@ -178,8 +179,7 @@ class SignedCommitsTest {
                     resource.getMetadata().setNamespace("ns");
                     resource.getMetadata().setName(file.path().replace(".yaml", ""));
                     resource.setSpec(
-                            SpecBuilder.voters(Integer.parseInt(file.text().strip()))
-                                    .build());
+                            SpecSketch.of(Integer.parseInt(file.text().strip())).build());
                     return new Found(resource, file.path(), List.of());
                 })
                 .toList();
@@ -199,16 +199,8 @@ class SignedCommitsTest {
     }
 
     private void await(BooleanSupplier reached) {
-        Instant end = Instant.now().plus(PATIENCE);
-        while (!reached.getAsBoolean()) {
-            assertThat(Instant.now())
-                    .as(() -> "in time; state " + source.state())
-                    .isBefore(end);
-            try {
-                Thread.sleep(20);
-            } catch (InterruptedException e) {
-                throw new AssertionError(e);
-            }
-        }
+        Polling.within(PATIENCE).untilAsserted(() -> assertThat(reached.getAsBoolean())
+                .as(() -> "state " + source.state())
+                .isTrue());
     }
 }

@@ -2,6 +2,7 @@ package dev.ensembled.kubernetes;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import dev.ensembled.reconciler.StatusSketch;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.cycle.Platform.ReadMode;
 import dev.ensembled.reconciler.desired.Desired;
@@ -15,7 +16,6 @@ import dev.ensembled.reconciler.rollout.decision.MemberStep;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
-import dev.ensembled.stub.StatusBuilder;
 import java.time.Clock;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class KubernetesFixture {
     static final YAMLMapper YAML = new YAMLMapper();
-    static final EnsembleStatus FORMED = StatusBuilder.bootstrapped().build();
+    static final EnsembleStatus FORMED = StatusSketch.reconciled().build();
 
     final TestNamespace cluster = new TestNamespace();
     final Asked asked = new Asked();

@@ -3,11 +3,11 @@ package dev.ensembled.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ensembled.HandClock;
 import dev.ensembled.kubernetes.client.ApiFailure;
 import dev.ensembled.kubernetes.client.FreshObjects;
 import dev.ensembled.kubernetes.client.Precondition;
 import dev.ensembled.kubernetes.observe.DriftConflict;
+import dev.ensembled.reconciler.FakeClock;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.cycle.Platform.ReadMode;
 import dev.ensembled.reconciler.desired.Desired;
@@ -269,7 +269,7 @@ class KubernetesObjectsIT extends FormedEnsembleFixture {
 
     @Test
     void conflictOverAFieldPausesItsRepair() {
-        HandClock clock = new HandClock(Instant.now());
+        FakeClock clock = FakeClock.at(Instant.now());
         KubernetesPlatform patient =
                 new KubernetesPlatform(cluster.client, cluster.cache, TestNamespace::ask, new Asked(), clock);
         String change = "{\"spec\":{\"ports\":[{\"port\":2181,\"name\":\"hijacked\"}]}}";

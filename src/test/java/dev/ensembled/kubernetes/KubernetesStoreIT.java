@@ -3,6 +3,7 @@ package dev.ensembled.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ensembled.reconciler.StatusSketch;
 import dev.ensembled.reconciler.cycle.ChangedMeanwhileException;
 import dev.ensembled.reconciler.cycle.SourceChanges;
 import dev.ensembled.reconciler.cycle.SpecRefusedException;
@@ -19,7 +20,6 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus.VolumeSizes;
 import dev.ensembled.reconciler.spec.model.Requests;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import dev.ensembled.reconciler.spec.model.ZooKeeperEnsemble;
-import dev.ensembled.stub.StatusBuilder;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
@@ -381,7 +381,7 @@ class KubernetesStoreIT extends StoreFixture {
     }
 
     private static EnsembleStatus status(RolloutStatus rollout, VolumeSizes volumes) {
-        return StatusBuilder.bootstrapped()
+        return StatusSketch.reconciled()
                 .conditions(new Condition("Ready", "False", "Rolling", "x", "2026-01-01T00:00:00Z", 1L))
                 .committed(2, "100000000", 1, 2, 3)
                 .members(new MemberStatus(1, "kafka-0", "follower", "0x1", "r1", true, "2026-01-01T00:00:00Z"))

@@ -3,7 +3,6 @@ package dev.ensembled.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ensembled.HandClock;
 import dev.ensembled.backup.EnsembleData;
 import dev.ensembled.driver.Driver;
 import dev.ensembled.driver.RequeuePolicy;
@@ -12,6 +11,7 @@ import dev.ensembled.kubernetes.client.KubernetesClients;
 import dev.ensembled.kubernetes.data.KubernetesData;
 import dev.ensembled.kubernetes.observe.RevisionNames;
 import dev.ensembled.kubernetes.store.KubernetesStore;
+import dev.ensembled.reconciler.FakeClock;
 import dev.ensembled.reconciler.cycle.ReconcileCycle;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Instance;
@@ -172,7 +172,7 @@ class MissingRightsIT extends StoreFixture {
                 .build();
         List<Member> members =
                 List.of(new Member(1, Optional.of(pod), new Server.Unknown("not asked"), Optional.empty()));
-        HandClock clock = new HandClock(Instant.EPOCH);
+        FakeClock clock = FakeClock.at(Instant.EPOCH);
         RevisionNames revisions = new RevisionNames(limited, clock);
         assertThat(revisions.unified(cluster.namespace, members, wanted)).isEqualTo(members);
 

@@ -1,5 +1,6 @@
 package dev.ensembled.kubernetes;
 
+import dev.ensembled.Polling;
 import dev.ensembled.kubernetes.client.ClusterCache;
 import dev.ensembled.kubernetes.client.KubernetesClients;
 import dev.ensembled.reconciler.desired.Desired;
@@ -76,18 +77,7 @@ final class TestNamespace implements AutoCloseable {
     }
 
     static void await(String what, BooleanSupplier condition) {
-        Instant deadline = Instant.now().plus(TIMEOUT);
-        while (!condition.getAsBoolean()) {
-            if (Instant.now().isAfter(deadline)) {
-                throw new AssertionError("not within " + TIMEOUT + ": " + what);
-            }
-            try {
-                Thread.sleep(20);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new AssertionError("interrupted", e);
-            }
-        }
+        Polling.within(TIMEOUT).alias(what).until(condition::getAsBoolean);
     }
 
     /** The step that brings every object to its desired state. */

@@ -7,12 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.ensembled.common.certificate.TestAuthority;
 import dev.ensembled.local.process.ProcessRecord;
+import dev.ensembled.reconciler.SpecSketch;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.spec.model.TlsSpec;
-import dev.ensembled.stub.RolloutBuilder;
-import dev.ensembled.stub.SpecBuilder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -65,9 +65,9 @@ class CopiedDirectoryTest {
     void movedDirectoryStartsWithTlsBetweenServers() throws Exception {
         Desired desired = Desired.of(
                 ID,
-                SpecBuilder.voters(1)
-                        .jvm("128Mi")
-                        .rollout(RolloutBuilder.unsettled())
+                SpecSketch.of(1)
+                        .heap("128Mi")
+                        .settle(Duration.ZERO)
                         .tls(new TlsSpec(true, null))
                         .build(),
                 1);

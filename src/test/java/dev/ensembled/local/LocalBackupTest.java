@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ensembled.backup.EarlierSession;
 import dev.ensembled.backup.PairingClient;
+import dev.ensembled.reconciler.SpecSketch;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.rollout.decision.Decision;
 import dev.ensembled.reconciler.rollout.decision.Gate;
@@ -13,11 +14,10 @@ import dev.ensembled.reconciler.spec.model.Backup;
 import dev.ensembled.reconciler.spec.model.BackupSpec;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import dev.ensembled.reconciler.spec.model.Requests;
-import dev.ensembled.stub.RolloutBuilder;
-import dev.ensembled.stub.SpecBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,14 +30,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @Tag("integration")
 class LocalBackupTest {
-    private static final EnsembleSpec SPEC = SpecBuilder.voters(3)
-            .jvm("128Mi")
+    private static final EnsembleSpec SPEC = SpecSketch.of(3)
+            .heap("128Mi")
             .config(Map.of(
                     "extendedTypesEnabled",
                     "true",
                     "maxSessionTimeout",
                     Integer.toString(EarlierSession.TIMEOUT_MILLIS)))
-            .rollout(RolloutBuilder.unsettled())
+            .settle(Duration.ZERO)
             .backup(new BackupSpec(null, null, null, null))
             .build();
 

@@ -5,13 +5,12 @@ import static dev.ensembled.local.LocalEnsemble.address;
 import static dev.ensembled.local.LocalEnsemble.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ensembled.reconciler.SpecSketch;
 import dev.ensembled.reconciler.cycle.ReconcileCycle.Result;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.rollout.decision.Decision;
-import dev.ensembled.stub.RolloutBuilder;
-import dev.ensembled.stub.SpecBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -181,9 +180,11 @@ class LocalCausesTest {
     private static Desired desired(int voters, String... options) {
         return Desired.of(
                 ID,
-                SpecBuilder.voters(voters)
-                        .jvm("128Mi", options)
-                        .rollout(RolloutBuilder.unsettled().progressDeadline(Duration.ofSeconds(90)))
+                SpecSketch.of(voters)
+                        .heap("128Mi")
+                        .options(List.of(options))
+                        .settle(Duration.ZERO)
+                        .progressDeadline(Duration.ofSeconds(90))
                         .build(),
                 1);
     }

@@ -4,13 +4,13 @@ import static dev.ensembled.local.LocalEnsemble.ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ensembled.cli.CommandRun;
+import dev.ensembled.reconciler.SpecSketch;
 import dev.ensembled.reconciler.cycle.ReconcileCycle.Result;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.rollout.decision.Gate;
-import dev.ensembled.stub.RolloutBuilder;
-import dev.ensembled.stub.SpecBuilder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryNTimes;
@@ -33,11 +33,8 @@ class LocalChrootsTest {
     private LocalEnsemble ensemble;
     private CuratorFramework client;
 
-    private static SpecBuilder spec(String... chroots) {
-        return SpecBuilder.voters(1)
-                .jvm("128Mi")
-                .rollout(RolloutBuilder.unsettled())
-                .chroots(chroots);
+    private static SpecSketch spec(String... chroots) {
+        return SpecSketch.of(1).heap("128Mi").settle(Duration.ZERO).chroots(chroots);
     }
 
     private void settle(String... chroots) throws InterruptedException {

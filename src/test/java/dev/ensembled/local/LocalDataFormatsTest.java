@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ensembled.backup.Copy;
 import dev.ensembled.backup.EnsembleData;
+import dev.ensembled.reconciler.SpecSketch;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.cycle.ReconcileCycle.Result;
 import dev.ensembled.reconciler.desired.Desired;
@@ -14,11 +15,10 @@ import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
-import dev.ensembled.stub.RolloutBuilder;
-import dev.ensembled.stub.SpecBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -179,10 +179,11 @@ class LocalDataFormatsTest {
         }
         return Desired.of(
                 ID,
-                SpecBuilder.voters(1)
+                SpecSketch.of(1)
                         .config(config)
-                        .jvm("128Mi", options.toArray(String[]::new))
-                        .rollout(RolloutBuilder.unsettled())
+                        .heap("128Mi")
+                        .options(options)
+                        .settle(Duration.ZERO)
                         .build(),
                 1);
     }

@@ -5,12 +5,11 @@ import static dev.ensembled.local.LocalEnsemble.address;
 import static dev.ensembled.local.LocalEnsemble.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ensembled.reconciler.SpecSketch;
 import dev.ensembled.reconciler.cycle.ReconcileCycle.Result;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Observed;
-import dev.ensembled.stub.RolloutBuilder;
-import dev.ensembled.stub.SpecBuilder;
 import dev.ensembled.zookeeper.ZooKeeperSanityTest;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -34,10 +33,11 @@ import org.junit.jupiter.api.io.TempDir;
 class LocalElectionTest {
     private static final Desired DESIRED = Desired.of(
             ID,
-            SpecBuilder.voters(3)
+            SpecSketch.of(3)
                     .config(Map.of("enforceQuota", "true", "syncLimit", "2"))
-                    .jvm("128Mi")
-                    .rollout(RolloutBuilder.unsettled().progressDeadline(Duration.ofSeconds(10)))
+                    .heap("128Mi")
+                    .settle(Duration.ZERO)
+                    .progressDeadline(Duration.ofSeconds(10))
                     .build(),
             1);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ensembled.backup.BackupRuns;
 import dev.ensembled.backup.destination.Destinations;
 import dev.ensembled.local.store.LocalStore;
+import dev.ensembled.reconciler.SpecSketch;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.cycle.Platform.ReadMode;
 import dev.ensembled.reconciler.cycle.ReconcileCycle;
@@ -23,8 +24,6 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import dev.ensembled.reconciler.spec.model.ZooKeeperEnsemble;
-import dev.ensembled.stub.RolloutBuilder;
-import dev.ensembled.stub.SpecBuilder;
 import dev.ensembled.zookeeper.ServerProbe;
 import dev.ensembled.zookeeper.ZooKeeperSanityTest;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
@@ -89,12 +88,12 @@ public final class LocalEnsemble implements AutoCloseable {
     }
 
     private static EnsembleSpec spec(int voters, int observers, Map<String, String> config, int rotation) {
-        return SpecBuilder.voters(voters)
+        return SpecSketch.of(voters)
                 .observers(observers)
                 .config(config)
-                .jvm("128Mi")
-                .rollout(RolloutBuilder.unsettled())
-                .rotation(rotation)
+                .heap("128Mi")
+                .settle(Duration.ZERO)
+                .passwordRotation(rotation)
                 .build();
     }
 

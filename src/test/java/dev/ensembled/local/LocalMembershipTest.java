@@ -7,6 +7,7 @@ import static dev.ensembled.local.LocalEnsemble.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.ensembled.Polling;
 import dev.ensembled.local.file.JsonFile;
 import dev.ensembled.local.process.ServerDirectory;
 import dev.ensembled.reconciler.cycle.ReconcileCycle.Result;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -174,9 +176,7 @@ class LocalMembershipTest {
         // Given three servers with writes, of which the spec in Git now wants one
         Observed before = ensemble.settle(desired(3, 0, Map.of()));
         try (LoadingClient client = LoadingClient.at(address(before, 1))) {
-            while (client.writes() < 50) {
-                Thread.sleep(10);
-            }
+            Polling.within(Duration.ofMinutes(1)).until(() -> client.writes() >= 50);
             ensemble.platform().endAll();
             ensemble.platform().close();
 

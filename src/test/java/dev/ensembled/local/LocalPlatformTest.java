@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.ensembled.local.process.Directories;
 import dev.ensembled.local.process.Ports;
 import dev.ensembled.local.process.ServerProcess;
+import dev.ensembled.reconciler.SpecSketch;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Instance;
@@ -23,7 +24,6 @@ import dev.ensembled.reconciler.plan.RestartReason;
 import dev.ensembled.reconciler.rollout.decision.Decision;
 import dev.ensembled.reconciler.rollout.decision.Gate;
 import dev.ensembled.reconciler.rollout.decision.MemberStep;
-import dev.ensembled.stub.SpecBuilder;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -175,8 +175,8 @@ class LocalPlatformTest {
 
     @Test
     void exhaustedBudgetHoldsAServingServer() {
-        Desired strict = Desired.of(
-                ID, SpecBuilder.voters(1).jvm("128Mi").maxUnavailable(0).build(), 2);
+        Desired strict =
+                Desired.of(ID, SpecSketch.of(1).heap("128Mi").maxUnavailable(0).build(), 2);
         Instance running = member(before, 1).instance().orElseThrow();
 
         Outcome outcome = ensemble.platform().act(strict, new MemberStep.Restart(1, running, true, List.of()));
@@ -190,7 +190,12 @@ class LocalPlatformTest {
     @Test
     void serverThatCannotStartIsACrashLoopWithItsLastOutput() throws Exception {
         Desired broken = Desired.of(
-                ID, SpecBuilder.voters(1).jvm("128Mi", "-XX:+NoSuchOption").build(), 1);
+                ID,
+                SpecSketch.of(1)
+                        .heap("128Mi")
+                        .options(List.of("-XX:+NoSuchOption"))
+                        .build(),
+                1);
         List<MemberStep.PermitStart> permits = new ArrayList<>();
         try (LocalEnsemble fresh = new LocalEnsemble(empty)) {
             fresh.accept(broken.spec());
@@ -281,7 +286,7 @@ class LocalPlatformTest {
 
     @Test
     void anotherVersionThanTheBundledOneIsRefused() {
-        Desired other = Desired.of(ID, SpecBuilder.voters(1).version("3.8.6").build(), 1);
+        Desired other = Desired.of(ID, SpecSketch.of(1).version("3.8.6").build(), 1);
 
         assertThat(ensemble.apply(other))
                 .isEqualTo(

@@ -7,12 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ensembled.backup.EarlierSession;
 import dev.ensembled.cli.CommandRun;
 import dev.ensembled.local.process.ServerDirectory;
+import dev.ensembled.reconciler.SpecSketch;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Observed;
-import dev.ensembled.stub.RolloutBuilder;
-import dev.ensembled.stub.SpecBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,10 +42,10 @@ class LocalRecoveryTest {
         ensemble = new LocalEnsemble(dir);
         Desired three = Desired.of(
                 ID,
-                SpecBuilder.voters(3)
-                        .jvm("128Mi")
+                SpecSketch.of(3)
+                        .heap("128Mi")
                         .config(Map.of("maxSessionTimeout", Integer.toString(EarlierSession.TIMEOUT_MILLIS)))
-                        .rollout(RolloutBuilder.unsettled())
+                        .settle(Duration.ZERO)
                         .build(),
                 1);
         Observed before = ensemble.settle(three);

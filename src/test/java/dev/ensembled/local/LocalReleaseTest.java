@@ -2,13 +2,13 @@ package dev.ensembled.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ensembled.reconciler.SpecSketch;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
-import dev.ensembled.stub.RolloutBuilder;
-import dev.ensembled.stub.SpecBuilder;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,10 +25,11 @@ class LocalReleaseTest {
             Desired desired = LocalEnsemble.desired(1, 0, Map.of());
             Instance before = instance(ensemble.settle(desired));
             EnsembleSpec changed = LocalEnsemble.spec(1, 0, Map.of("maxClientCnxns", "77"));
-            ensemble.accept(SpecBuilder.voters(1)
+            ensemble.accept(SpecSketch.of(1)
                     .config(changed.config())
-                    .jvm("128Mi")
-                    .rollout(RolloutBuilder.unsettled().paused())
+                    .heap("128Mi")
+                    .settle(Duration.ZERO)
+                    .paused(true)
                     .build());
             ensemble.drive(result -> result.status().isTrue("ReleasePending")
                     && "paused".equals(result.status().rollout().gate()));

@@ -7,14 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.ensembled.backup.EarlierSession;
+import dev.ensembled.reconciler.SpecSketch;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.rollout.decision.Decision;
 import dev.ensembled.reconciler.rollout.decision.Gate;
 import dev.ensembled.reconciler.spec.model.BackupSpec;
 import dev.ensembled.reconciler.spec.model.Requests;
 import dev.ensembled.reconciler.spec.model.RestoreSpec;
-import dev.ensembled.stub.RolloutBuilder;
-import dev.ensembled.stub.SpecBuilder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,11 +42,11 @@ class LocalRestoredSessionsTest {
     @TempDir
     Path dir;
 
-    private static SpecBuilder spec() {
-        return SpecBuilder.voters(1)
-                .jvm("128Mi")
+    private static SpecSketch spec() {
+        return SpecSketch.of(1)
+                .heap("128Mi")
                 .config(Map.of("maxSessionTimeout", Integer.toString(EarlierSession.TIMEOUT_MILLIS)))
-                .rollout(RolloutBuilder.unsettled());
+                .settle(Duration.ZERO);
     }
 
     /** A client with the states of its connection. */
@@ -136,7 +135,7 @@ class LocalRestoredSessionsTest {
     }
 
     /** Returns the address of the server. */
-    private static String settle(LocalEnsemble ensemble, SpecBuilder spec) throws InterruptedException {
+    private static String settle(LocalEnsemble ensemble, SpecSketch spec) throws InterruptedException {
         return address(ensemble.settle(Desired.of(ID, spec.build(), 1)), 1).toString();
     }
 

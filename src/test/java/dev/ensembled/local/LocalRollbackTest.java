@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ensembled.backup.EarlierSession;
 import dev.ensembled.cli.CommandRun;
+import dev.ensembled.reconciler.SpecSketch;
 import dev.ensembled.reconciler.cycle.ReconcileCycle.Result;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.rollout.decision.Gate;
@@ -14,11 +15,10 @@ import dev.ensembled.reconciler.rollout.decision.StepKind;
 import dev.ensembled.reconciler.spec.model.Backup;
 import dev.ensembled.reconciler.spec.model.BackupSpec;
 import dev.ensembled.reconciler.spec.model.Requests;
-import dev.ensembled.stub.RolloutBuilder;
-import dev.ensembled.stub.SpecBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,14 +45,14 @@ class LocalRollbackTest {
     private String server;
     private String backup;
 
-    private static SpecBuilder spec() {
-        return SpecBuilder.voters(1)
-                .jvm("128Mi")
+    private static SpecSketch spec() {
+        return SpecSketch.of(1)
+                .heap("128Mi")
                 .config(Map.of("maxSessionTimeout", Integer.toString(EarlierSession.TIMEOUT_MILLIS)))
-                .rollout(RolloutBuilder.unsettled());
+                .settle(Duration.ZERO);
     }
 
-    private static SpecBuilder withBackups() {
+    private static SpecSketch withBackups() {
         return spec().backup(new BackupSpec("0 3 1 1 *", null, new BackupSpec.Keep(1, 0, 0), null));
     }
 
@@ -81,7 +81,7 @@ class LocalRollbackTest {
     void healthyEnsembleIsRolledBackAndThatIsUndone() throws Exception {
         // Given a change that a pause holds
         ensemble.store().requests().set(ID, Requests.PAUSED, "true");
-        ensemble.accept(withBackups().jvm("160Mi").build());
+        ensemble.accept(withBackups().heap("160Mi").build());
         String revision = ensemble.drive(LocalRollbackTest::isPaused)
                 .status()
                 .members()

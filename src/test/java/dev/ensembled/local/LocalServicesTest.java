@@ -3,11 +3,10 @@ package dev.ensembled.local;
 import static dev.ensembled.local.LocalEnsemble.ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ensembled.reconciler.SpecSketch;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
-import dev.ensembled.stub.RolloutBuilder;
-import dev.ensembled.stub.SpecBuilder;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -15,6 +14,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -106,12 +106,13 @@ class LocalServicesTest {
         }
     }
 
-    private static SpecBuilder spec(Map<String, String> config, List<String> options) {
-        return SpecBuilder.voters(1)
+    private static SpecSketch spec(Map<String, String> config, List<String> options) {
+        return SpecSketch.of(1)
                 .observers(1)
                 .config(config)
-                .jvm("128Mi", options.toArray(String[]::new))
-                .rollout(RolloutBuilder.unsettled());
+                .heap("128Mi")
+                .options(options)
+                .settle(Duration.ZERO);
     }
 
     private static String get(String address) throws IOException, InterruptedException {

@@ -6,13 +6,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ensembled.cli.CommandRun;
+import dev.ensembled.reconciler.SpecSketch;
 import dev.ensembled.reconciler.cycle.ReconcileCycle.Result;
 import dev.ensembled.reconciler.rollout.decision.Gate;
 import dev.ensembled.reconciler.spec.model.RolloutSpec.Approval;
-import dev.ensembled.stub.RolloutBuilder;
-import dev.ensembled.stub.SpecBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.curator.framework.CuratorFramework;
@@ -44,10 +44,8 @@ class LocalStopTest {
         ensemble.close();
     }
 
-    private static SpecBuilder spec() {
-        return SpecBuilder.voters(1)
-                .jvm("128Mi")
-                .rollout(RolloutBuilder.unsettled().approval(Approval.Leader));
+    private static SpecSketch spec() {
+        return SpecSketch.of(1).heap("128Mi").settle(Duration.ZERO).approval(Approval.Leader);
     }
 
     @Test
@@ -61,7 +59,7 @@ class LocalStopTest {
         }
 
         // When a stop is pushed together with a change, then it waits for the approval of all servers
-        ensemble.accept(spec().jvm("160Mi").stopped(true).build());
+        ensemble.accept(spec().heap("160Mi").stopped(true).build());
         awaitApproval();
         assertThat(run("approve", "--leader").err()).contains("ends all servers");
         assertThat(run("approve").out()).contains("approved: the stop of all servers");
@@ -79,7 +77,7 @@ class LocalStopTest {
 
         // When it is started, then the server has its address, its data and its revision, and the change waits as any
         // other
-        ensemble.accept(spec().jvm("160Mi").build());
+        ensemble.accept(spec().heap("160Mi").build());
         awaitApproval();
         assertThat(ensemble.status().members().get(0).revision()).isEqualTo(revision);
         try (CuratorFramework client = client(server)) {
@@ -87,7 +85,7 @@ class LocalStopTest {
         }
     }
 
-    private Result settle(SpecBuilder spec) throws InterruptedException {
+    private Result settle(SpecSketch spec) throws InterruptedException {
         ensemble.accept(spec.build());
         return ensemble.drive(result -> result.decision().isDone());
     }

@@ -11,6 +11,7 @@ import dev.ensembled.e2e.harness.Handshake;
 import dev.ensembled.e2e.harness.SaslClient;
 import dev.ensembled.e2e.harness.SecureClient;
 import dev.ensembled.local.process.Directories;
+import dev.ensembled.reconciler.SpecSketch;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.cycle.ReconcileCycle.Result;
 import dev.ensembled.reconciler.desired.Desired;
@@ -22,14 +23,13 @@ import dev.ensembled.reconciler.rollout.decision.Gate;
 import dev.ensembled.reconciler.spec.model.TlsSpec;
 import dev.ensembled.reconciler.spec.model.TlsSpec.Authentication;
 import dev.ensembled.reconciler.spec.model.TlsSpec.ClientTls;
-import dev.ensembled.stub.RolloutBuilder;
-import dev.ensembled.stub.SpecBuilder;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -67,8 +67,8 @@ class LocalTlsTest {
         ensemble.close();
     }
 
-    private static SpecBuilder spec(int voters) {
-        return SpecBuilder.voters(voters).jvm("128Mi").rollout(RolloutBuilder.unsettled());
+    private static SpecSketch spec(int voters) {
+        return SpecSketch.of(voters).heap("128Mi").settle(Duration.ZERO);
     }
 
     private Path secret(String name, Map<String, String> data) throws IOException {

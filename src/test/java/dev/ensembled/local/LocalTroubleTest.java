@@ -5,6 +5,7 @@ import static dev.ensembled.local.LocalEnsemble.address;
 import static dev.ensembled.local.LocalEnsemble.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ensembled.reconciler.SpecSketch;
 import dev.ensembled.reconciler.cycle.ReconcileCycle.Result;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Instance;
@@ -12,8 +13,6 @@ import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Server;
 import dev.ensembled.reconciler.rollout.decision.Decision;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
-import dev.ensembled.stub.RolloutBuilder;
-import dev.ensembled.stub.SpecBuilder;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -63,10 +62,11 @@ class LocalTroubleTest {
     }
 
     private static Desired desired(int voters, String heap, Map<String, String> config) {
-        EnsembleSpec spec = SpecBuilder.voters(voters)
+        EnsembleSpec spec = SpecSketch.of(voters)
                 .config(config)
-                .jvm(heap)
-                .rollout(RolloutBuilder.unsettled().progressDeadline(Duration.ofSeconds(10)))
+                .heap(heap)
+                .settle(Duration.ZERO)
+                .progressDeadline(Duration.ofSeconds(10))
                 .build();
         return Desired.of(ID, spec, 1);
     }

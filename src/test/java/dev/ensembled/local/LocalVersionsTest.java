@@ -2,13 +2,13 @@ package dev.ensembled.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ensembled.reconciler.SpecSketch;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.observed.Server;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
-import dev.ensembled.stub.RolloutBuilder;
-import dev.ensembled.stub.SpecBuilder;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,10 +23,10 @@ class LocalVersionsTest {
     void serverOfTheEarlierVersionIsUpgraded(@TempDir Path dir) throws Exception {
         try (LocalEnsemble ensemble = new LocalEnsemble(dir)) {
             for (String version : List.of("3.9.5", "3.9.6")) {
-                EnsembleSpec spec = SpecBuilder.voters(1)
+                EnsembleSpec spec = SpecSketch.of(1)
                         .version(version)
-                        .jvm("128Mi")
-                        .rollout(RolloutBuilder.unsettled())
+                        .heap("128Mi")
+                        .settle(Duration.ZERO)
                         .build();
 
                 Observed settled = ensemble.settle(Desired.of(LocalEnsemble.ID, spec, 1));

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.ensembled.local.store.LocalStore;
 import dev.ensembled.reconciler.Scene;
+import dev.ensembled.reconciler.SpecSketch;
+import dev.ensembled.reconciler.StatusSketch;
 import dev.ensembled.reconciler.cycle.ReconcileCycle;
 import dev.ensembled.reconciler.history.History;
 import dev.ensembled.reconciler.observed.Observed;
@@ -12,8 +14,6 @@ import dev.ensembled.reconciler.rollout.decision.Decision;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import dev.ensembled.reconciler.spec.model.ZooKeeperEnsemble;
-import dev.ensembled.stub.SpecBuilder;
-import dev.ensembled.stub.StatusBuilder;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -53,9 +53,8 @@ class PlannedEventsTest {
                 .withNamespace(Scene.ID.namespace())
                 .withName(Scene.ID.name())
                 .build());
-        resource.setSpec(SpecBuilder.voters(3)
-                .config(Map.of("maxClientCnxns", connections))
-                .build());
+        resource.setSpec(
+                SpecSketch.of(3).config(Map.of("maxClientCnxns", connections)).build());
         new AnnouncingStore(store, events)
                 .decidedOn(store.list())
                 .accept(resource, new SourceStatus(commit, "kafka.yaml", "Synced", null));
@@ -64,9 +63,8 @@ class PlannedEventsTest {
     /** A cycle ends that has reported the accepted commit. */
     private void see(Observed observed) {
         StoredEnsemble stored = store.get(Scene.ID).orElseThrow();
-        StoredEnsemble reported = stored.with(StatusBuilder.bootstrapped()
-                .source(stored.source().orElseThrow())
-                .build());
+        StoredEnsemble reported = stored.with(
+                StatusSketch.reconciled().source(stored.source().orElseThrow()).build());
         events.seen(
                 Scene.ID,
                 new ReconcileCycle.Result(reported, new Decision.Done(), Optional.empty(), observed, History.EMPTY));

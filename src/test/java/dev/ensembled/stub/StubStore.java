@@ -16,19 +16,27 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/** Specs in memory with the last status of each. A source changes nothing here; a test overrides what it needs. */
+/** An in-memory store of specs and their latest status. Writes by a source fail unless a subclass overrides them. */
 public class StubStore implements EnsembleStore {
     private final InMemoryState inMemory = new InMemoryState();
     private final Map<EnsembleId, StoredEnsemble> all = new ConcurrentSkipListMap<>();
 
     /** Stores a spec with this status, as if it had been accepted. */
     public final void put(EnsembleId id, EnsembleSpec spec, EnsembleStatus status) {
-        all.put(id, accepted(id, spec, status));
+        put(accepted(id, spec, status));
     }
 
     /** Stores a spec without a status, as if it had been accepted. */
     public final void put(EnsembleId id, EnsembleSpec spec) {
         put(id, spec, EnsembleStatus.empty());
+    }
+
+    protected final void put(StoredEnsemble ensemble) {
+        all.put(ensemble.id(), ensemble);
+    }
+
+    protected final void delete(EnsembleId id) {
+        all.remove(id);
     }
 
     /** Removes all ensembles. */

@@ -2,6 +2,7 @@ package dev.ensembled.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ensembled.Polling;
 import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.observed.Server;
 import dev.ensembled.reconciler.observed.Server.Role;
@@ -80,9 +81,7 @@ class BrokenSyncTest {
         Files.createDirectory(inTheWay);
         long before = synchronisationsByTheLeader();
         servers.run(2);
-        while (synchronisationsByTheLeader() < before + 2) {
-            Thread.sleep(50);
-        }
+        Polling.within(Duration.ofMinutes(2)).until(() -> synchronisationsByTheLeader() >= before + 2);
 
         // When the leader is down for good, and member 2 can be elected
         servers.kill(3);

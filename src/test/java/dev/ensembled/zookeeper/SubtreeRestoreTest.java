@@ -14,6 +14,8 @@ import dev.ensembled.backup.destination.Catalog;
 import dev.ensembled.backup.destination.Destinations;
 import dev.ensembled.cli.CommandRun;
 import dev.ensembled.local.store.LocalStore;
+import dev.ensembled.reconciler.SpecSketch;
+import dev.ensembled.reconciler.StatusSketch;
 import dev.ensembled.reconciler.cycle.Platform;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Member;
@@ -26,8 +28,6 @@ import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
 import dev.ensembled.reconciler.spec.model.ZooKeeperEnsemble;
-import dev.ensembled.stub.SpecBuilder;
-import dev.ensembled.stub.StatusBuilder;
 import dev.ensembled.stub.StubPlatform;
 import dev.ensembled.zookeeper.SubtreeReport.Finding;
 import dev.ensembled.zookeeper.SubtreeReport.Found;
@@ -423,15 +423,14 @@ class SubtreeRestoreTest {
                 .withNamespace("streaming")
                 .withName("kafka")
                 .build());
-        resource.setSpec(SpecBuilder.voters(1)
-                .backup(new BackupSpec(null, null, null, null))
-                .build());
+        resource.setSpec(
+                SpecSketch.of(1).backup(new BackupSpec(null, null, null, null)).build());
         store.accept(resource, new SourceStatus("4fc6ba8abd", "kafka.yaml", "Synced", null));
         EnsembleStatus before = store.get(resource.id()).orElseThrow().status();
         store.writeStatus(
                 resource.id(),
                 before,
-                StatusBuilder.bootstrapped()
+                StatusSketch.reconciled()
                         .backup(new BackupStatus(List.of(BACKUP), null, null, null))
                         .build());
         HttpServer server = daemon(restores(store));

@@ -5,9 +5,11 @@ import dev.ensembled.reconciler.spec.model.AdoptSpec;
 import dev.ensembled.reconciler.spec.model.BackupSpec;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec.Allow;
+import dev.ensembled.reconciler.spec.model.EnsembleSpec.Budget;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec.Credentials;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec.DeletionPolicy;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec.Jvm;
+import dev.ensembled.reconciler.spec.model.MetricsSpec;
 import dev.ensembled.reconciler.spec.model.RestoreSpec;
 import dev.ensembled.reconciler.spec.model.RolloutSpec;
 import dev.ensembled.reconciler.spec.model.RolloutSpec.Approval;
@@ -20,7 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** The description of a spec by its differences from the defaults. */
+/** Builds a spec; every field that a test does not set has its default. */
 public final class SpecSketch {
     private static final EnsembleSpec DEFAULTS =
             new ObjectMapper().convertValue(Map.of("version", "3.9.5", "voters", 3), EnsembleSpec.class);
@@ -32,11 +34,13 @@ public final class SpecSketch {
     private boolean stopped;
     private Map<String, String> config = DEFAULTS.config();
     private Jvm jvm = DEFAULTS.jvm();
+    private MetricsSpec metrics;
     private String storageSize = DEFAULTS.storage().size();
     private String storageClass;
     private StorageSpec.Log log;
     private Replacement replacement;
     private EnsembleSpec.Placement placement = DEFAULTS.placement();
+    private Budget budget = DEFAULTS.budget();
     private DeletionPolicy deletionPolicy = DEFAULTS.deletionPolicy();
     private Allow allow = DEFAULTS.allow();
     private Credentials credentials = DEFAULTS.credentials();
@@ -99,6 +103,12 @@ public final class SpecSketch {
         return this;
     }
 
+    /** Makes the servers export their metrics; in a cluster, on this port. */
+    public SpecSketch metrics(int port) {
+        metrics = new MetricsSpec(port);
+        return this;
+    }
+
     public SpecSketch storageSize(String size) {
         storageSize = size;
         return this;
@@ -116,6 +126,11 @@ public final class SpecSketch {
         return this;
     }
 
+    public SpecSketch maxUnavailable(int number) {
+        budget = new Budget(number);
+        return this;
+    }
+
     public SpecSketch deletionPolicy(DeletionPolicy policy) {
         deletionPolicy = policy;
         return this;
@@ -128,6 +143,12 @@ public final class SpecSketch {
 
     public SpecSketch passwordRotation(int number) {
         credentials = new Credentials(number, null);
+        return this;
+    }
+
+    /** Makes clients log in as the users of a Secret. */
+    public SpecSketch users() {
+        credentials = new Credentials(null, true);
         return this;
     }
 
@@ -163,6 +184,11 @@ public final class SpecSketch {
 
     public SpecSketch handOffLeader(boolean whether) {
         handOffLeader = whether;
+        return this;
+    }
+
+    public SpecSketch tls(TlsSpec value) {
+        tls = value;
         return this;
     }
 
@@ -216,12 +242,12 @@ public final class SpecSketch {
                 stopped,
                 config,
                 jvm,
-                null,
+                metrics,
                 new StorageSpec(storageSize, storageClass, log, null, replacement),
-                DEFAULTS.podTemplate(),
+                null,
                 null,
                 placement,
-                DEFAULTS.budget(),
+                budget,
                 new RolloutSpec(paused, settle, progressDeadline, soak, windows, approval, handOffLeader),
                 deletionPolicy,
                 allow,

@@ -1,13 +1,17 @@
 package dev.ensembled.reconciler;
 
+import dev.ensembled.reconciler.spec.model.BackupStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.MemberStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Memory;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.RolloutStatus;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.VolumeSizes;
 import java.time.Instant;
 import java.util.List;
 
-/** The description of a status by its differences from another one. */
+/** Builds a status from its differences to a base status. */
 public final class StatusSketch {
     private final EnsembleStatus base;
     private Boolean bootstrapped;
@@ -15,6 +19,15 @@ public final class StatusSketch {
     private RolloutStatus rollout;
     private String sanityTested;
     private Memory memory;
+    private Long observedGeneration;
+    private List<Condition> conditions;
+    private Integer leader;
+    private String configVersion;
+    private List<Integer> voters;
+    private Long driftRepairs;
+    private VolumeSizes volumes;
+    private BackupStatus backup;
+    private SourceStatus source;
 
     private StatusSketch(EnsembleStatus base) {
         this.base = base;
@@ -23,12 +36,28 @@ public final class StatusSketch {
         this.rollout = base.rollout();
         this.sanityTested = base.sanityTested();
         this.memory = base.memory();
+        this.observedGeneration = base.observedGeneration();
+        this.conditions = base.conditions();
+        this.leader = base.leader();
+        this.configVersion = base.configVersion();
+        this.voters = base.voters();
+        this.driftRepairs = base.driftRepairs();
+        this.volumes = base.volumes();
+        this.backup = base.backup();
+        this.source = base.source();
     }
 
     /** The status of an ensemble that has served. */
     public static StatusSketch bootstrapped() {
         StatusSketch sketch = new StatusSketch(EnsembleStatus.empty());
         sketch.bootstrapped = true;
+        return sketch;
+    }
+
+    /** The status of an ensemble that has served, after the first generation of its spec was reconciled. */
+    public static StatusSketch reconciled() {
+        StatusSketch sketch = bootstrapped();
+        sketch.observedGeneration = 1L;
         return sketch;
     }
 
@@ -39,8 +68,26 @@ public final class StatusSketch {
         return sketch;
     }
 
+    public StatusSketch conditions(Condition... value) {
+        conditions = List.of(value);
+        return this;
+    }
+
+    /** Sets the leader and the committed configuration. */
+    public StatusSketch committed(int leaderId, String version, Integer... voterIds) {
+        leader = leaderId;
+        configVersion = version;
+        voters = List.of(voterIds);
+        return this;
+    }
+
     public StatusSketch members(MemberStatus... statuses) {
         members = List.of(statuses);
+        return this;
+    }
+
+    public StatusSketch rollout(RolloutStatus value) {
+        rollout = value;
         return this;
     }
 
@@ -61,23 +108,43 @@ public final class StatusSketch {
         return this;
     }
 
+    public StatusSketch driftRepairs(long value) {
+        driftRepairs = value;
+        return this;
+    }
+
+    public StatusSketch volumes(VolumeSizes value) {
+        volumes = value;
+        return this;
+    }
+
+    public StatusSketch backup(BackupStatus value) {
+        backup = value;
+        return this;
+    }
+
+    public StatusSketch source(SourceStatus value) {
+        source = value;
+        return this;
+    }
+
     public EnsembleStatus build() {
         return new EnsembleStatus(
-                base.observedGeneration(),
-                base.conditions(),
-                base.leader(),
-                base.configVersion(),
-                base.voters(),
+                observedGeneration,
+                conditions,
+                leader,
+                configVersion,
+                voters,
                 base.observers(),
                 bootstrapped,
                 members,
                 rollout,
                 sanityTested,
                 memory,
-                base.driftRepairs(),
-                base.volumes(),
-                base.backup(),
-                base.source(),
+                driftRepairs,
+                volumes,
+                backup,
+                source,
                 null);
     }
 }

@@ -3,8 +3,8 @@ package dev.ensembled.backup.destination;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import dev.ensembled.HandClock;
 import dev.ensembled.backup.Snapshot;
+import dev.ensembled.reconciler.FakeClock;
 import dev.ensembled.reconciler.spec.model.Backup;
 import dev.ensembled.reconciler.spec.model.BackupSpec;
 import dev.ensembled.reconciler.spec.model.BackupSpec.Keep;
@@ -31,7 +31,7 @@ class CatalogTest {
     @TempDir
     Path directory;
 
-    private final HandClock clock = new HandClock(TIME);
+    private final FakeClock clock = FakeClock.at(TIME);
 
     private Catalog catalog() {
         return new Catalog(new DirectoryDestination(directory), new EnsembleId("zk", "main"), clock);

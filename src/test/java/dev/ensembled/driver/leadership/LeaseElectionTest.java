@@ -3,12 +3,10 @@ package dev.ensembled.driver.leadership;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import dev.ensembled.reconciler.FakeClock;
 import java.io.IOException;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -31,7 +29,7 @@ class LeaseElectionTest {
         private Instant wall = NOON;
 
         Replica(String identity) {
-            election = new LeaseElection(lease, identity, TIMES, () -> nanos, new WallClock());
+            election = new LeaseElection(lease, identity, TIMES, () -> nanos, FakeClock.following(() -> wall));
         }
 
         void turn() throws IOException {
@@ -45,23 +43,6 @@ class LeaseElectionTest {
 
         boolean mayAct() {
             return election.refusal().isEmpty();
-        }
-
-        private final class WallClock extends Clock {
-            @Override
-            public Instant instant() {
-                return wall;
-            }
-
-            @Override
-            public ZoneId getZone() {
-                return ZoneOffset.UTC;
-            }
-
-            @Override
-            public Clock withZone(ZoneId zone) {
-                throw new UnsupportedOperationException();
-            }
         }
     }
 

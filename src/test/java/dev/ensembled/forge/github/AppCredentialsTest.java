@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.ensembled.HandClock;
 import dev.ensembled.common.Redaction;
 import dev.ensembled.common.http.HttpClients;
 import dev.ensembled.common.http.HttpFiles;
@@ -12,6 +11,7 @@ import dev.ensembled.forge.ForgeServer;
 import dev.ensembled.forge.ForgeServer.Reply;
 import dev.ensembled.forge.api.ForgeFailedException;
 import dev.ensembled.forge.api.ForgeFailedException.Kind;
+import dev.ensembled.reconciler.FakeClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The tokens of a GitHub App, from a server that verifies its signature. */
 @Timeout(60)
 class AppCredentialsTest {
-    private final HandClock clock = new HandClock(Instant.now());
+    private final FakeClock clock = FakeClock.at(Instant.now());
     private TestApp app;
     private FakeInstallation installation;
     private ForgeServer server;

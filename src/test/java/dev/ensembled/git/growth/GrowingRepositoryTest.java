@@ -7,11 +7,11 @@ import dev.ensembled.git.GitSource;
 import dev.ensembled.git.GitState;
 import dev.ensembled.git.MemoryRecord;
 import dev.ensembled.git.SourceScope;
-import dev.ensembled.git.SteppingClock;
 import dev.ensembled.git.growth.ExpectedStore.Ensemble;
 import dev.ensembled.git.settings.GitSettings;
 import dev.ensembled.git.settings.RemoteUrl;
 import dev.ensembled.local.store.LocalStore;
+import dev.ensembled.reconciler.FakeClock;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec.DeletionPolicy;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
@@ -73,7 +73,7 @@ class GrowingRepositoryTest {
                 new MemoryRecord(),
                 new CommitReader(new SpecReader("default", Set.of()))::read,
                 store,
-                new SteppingClock());
+                FakeClock.stepping());
     }
 
     @AfterEach

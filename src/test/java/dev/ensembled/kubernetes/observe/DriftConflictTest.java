@@ -2,13 +2,13 @@ package dev.ensembled.kubernetes.observe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ensembled.HandClock;
+import dev.ensembled.reconciler.FakeClock;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 class DriftConflictTest {
-    private final HandClock clock = new HandClock(Instant.parse("2026-01-01T00:00:00Z"));
+    private final FakeClock clock = FakeClock.at(Instant.parse("2026-01-01T00:00:00Z"));
     private final DriftConflict conflict = new DriftConflict(clock);
 
     @Test

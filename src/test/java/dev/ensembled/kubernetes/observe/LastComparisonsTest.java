@@ -5,12 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import dev.ensembled.kubernetes.client.EnsembleObjects;
 import dev.ensembled.kubernetes.observe.LastComparisons.Differences;
+import dev.ensembled.reconciler.SpecSketch;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.desired.Manifests;
 import dev.ensembled.reconciler.desired.Shape;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.state.InMemoryState;
-import dev.ensembled.stub.SpecBuilder;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +19,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class LastComparisonsTest {
-    private static final Desired DESIRED = Desired.of(
-            new EnsembleId("streaming", "kafka"), SpecBuilder.voters(3).build(), 1);
+    private static final Desired DESIRED =
+            Desired.of(new EnsembleId("streaming", "kafka"), SpecSketch.of(3).build(), 1);
     private static final EnsembleObjects LIVE =
             new EnsembleObjects(List.of(), List.of(), List.of(), List.of(), Optional.empty(), List.of(), List.of());
 

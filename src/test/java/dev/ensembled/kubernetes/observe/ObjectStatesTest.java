@@ -6,9 +6,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.ensembled.HandClock;
 import dev.ensembled.kubernetes.client.EnsembleObjects;
 import dev.ensembled.kubernetes.client.RecentWrites;
+import dev.ensembled.reconciler.FakeClock;
 import dev.ensembled.reconciler.desired.CanonicalJson;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.desired.Manifests;
@@ -42,7 +42,7 @@ class ObjectStatesTest {
     private static final String IMAGE_OF =
             "{\"f:spec\":{\"f:template\":{\"f:spec\":{\"f:containers\":{\"k:{\\\"name\\\":\\\"zookeeper\\\"}\":{\".\":{},\"f:image\":{}}}}}}}";
 
-    private final DriftConflict contest = new DriftConflict(new HandClock(Instant.EPOCH));
+    private final DriftConflict contest = new DriftConflict(FakeClock.at(Instant.EPOCH));
     private final List<PersistentVolumeClaim> claims = new ArrayList<>();
     private final List<ConfigMap> configMaps = new ArrayList<>();
     private ObjectNames names = NAMES;

@@ -2,8 +2,8 @@ package dev.ensembled.kubernetes.observe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ensembled.HandClock;
 import dev.ensembled.kubernetes.client.ThrottledLookup;
+import dev.ensembled.reconciler.FakeClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -41,7 +41,7 @@ class ServerLogTest {
     /** A fleet has thousands of pods, and the daemon sees all of them at once when it starts. */
     @Test
     void allPodsAreAskedAboutRarelyAndNotAtOnce() {
-        HandClock clock = new HandClock(Instant.EPOCH);
+        FakeClock clock = FakeClock.at(Instant.EPOCH);
         ThrottledLookup<Integer> lookup = new ThrottledLookup<>(clock, Duration.ofMinutes(5));
         AtomicInteger asked = new AtomicInteger();
         Runnable observation = () -> IntStream.range(0, 100)

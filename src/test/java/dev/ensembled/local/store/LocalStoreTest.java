@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ensembled.local.LocalEnsemble;
+import dev.ensembled.reconciler.StatusSketch;
 import dev.ensembled.reconciler.cycle.RetryLaterException;
 import dev.ensembled.reconciler.history.History;
 import dev.ensembled.reconciler.history.RecordedCommit;
@@ -15,7 +16,6 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import dev.ensembled.reconciler.spec.model.ZooKeeperEnsemble;
-import dev.ensembled.stub.StatusBuilder;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,7 +57,7 @@ class LocalStoreTest {
     @Test
     void acceptedAndReportedStateSurvivesARestart() {
         store.accept(resource(Map.of("tickTime", "1000", "syncLimit", "7")), FIRST);
-        EnsembleStatus status = StatusBuilder.bootstrapped()
+        EnsembleStatus status = StatusSketch.reconciled()
                 .committed(2, "100000000", 1)
                 .sanityTested("f00")
                 .source(FIRST)

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ensembled.driver.Driver;
 import dev.ensembled.driver.ReconcileResult;
+import dev.ensembled.reconciler.SpecSketch;
+import dev.ensembled.reconciler.StatusSketch;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.cycle.ReconcileCycle;
 import dev.ensembled.reconciler.cycle.ReconcileCycle.Attempt;
@@ -32,8 +34,6 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.RolloutStatus;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
-import dev.ensembled.stub.SpecBuilder;
-import dev.ensembled.stub.StatusBuilder;
 import dev.ensembled.telemetry.progress.ProgressTracker;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -304,7 +304,7 @@ class MetricsTest {
     private void see(Decision decision, Outcome outcome, List<Member> members) {
         now = now.plusSeconds(1);
         boolean stalled = decision instanceof Decision.Stalled;
-        EnsembleStatus status = StatusBuilder.bootstrapped()
+        EnsembleStatus status = StatusSketch.reconciled()
                 .conditions(
                         new Condition("Ready", decision.isDone() ? "True" : "False", "", "", null, null),
                         new Condition("Available", "Unknown", "", "", null, null),
@@ -330,7 +330,7 @@ class MetricsTest {
         Optional<Attempt> attempt = decision.act().map(act -> new Attempt(act.step(), act.reason(), outcome, now, now));
         latest = ReconcileResult.of(
                 new ReconcileCycle.Result(
-                        StoredEnsemble.first(ID, SpecBuilder.voters(3).build(), Optional.empty())
+                        StoredEnsemble.first(ID, SpecSketch.of(3).build(), Optional.empty())
                                 .with(status),
                         decision,
                         attempt,

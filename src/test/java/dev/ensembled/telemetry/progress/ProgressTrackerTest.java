@@ -3,6 +3,8 @@ package dev.ensembled.telemetry.progress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ensembled.driver.ReconcileResult;
+import dev.ensembled.reconciler.SpecSketch;
+import dev.ensembled.reconciler.StatusSketch;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.cycle.ReconcileCycle;
 import dev.ensembled.reconciler.cycle.ReconcileCycle.Attempt;
@@ -19,8 +21,6 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.RolloutStatus;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
-import dev.ensembled.stub.SpecBuilder;
-import dev.ensembled.stub.StatusBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -138,7 +138,7 @@ class ProgressTrackerTest {
 
     private void see(Decision decision, int outdated, Outcome outcome) {
         now = now.plusSeconds(1);
-        EnsembleStatus status = StatusBuilder.bootstrapped()
+        EnsembleStatus status = StatusSketch.reconciled()
                 .conditions(new Condition("Stalled", stalled(decision) ? "True" : "False", "", "", null, null))
                 .rollout(new RolloutStatus(null, null, null, null, outdated))
                 .committed(leader, "1", 1, 2, 3)
@@ -151,7 +151,7 @@ class ProgressTrackerTest {
                 ID,
                 ReconcileResult.of(
                         new ReconcileCycle.Result(
-                                StoredEnsemble.first(ID, SpecBuilder.voters(3).build(), Optional.empty())
+                                StoredEnsemble.first(ID, SpecSketch.of(3).build(), Optional.empty())
                                         .with(status),
                                 decision,
                                 attempt,

@@ -3,6 +3,8 @@ package dev.ensembled.web.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ensembled.driver.ReconcileResult;
+import dev.ensembled.reconciler.SpecSketch;
+import dev.ensembled.reconciler.StatusSketch;
 import dev.ensembled.reconciler.cycle.ReconcileCycle;
 import dev.ensembled.reconciler.history.History;
 import dev.ensembled.reconciler.history.RecordedCommit;
@@ -23,8 +25,6 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus.MemberStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.RolloutStatus;
 import dev.ensembled.reconciler.spec.model.Requests;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
-import dev.ensembled.stub.SpecBuilder;
-import dev.ensembled.stub.StatusBuilder;
 import dev.ensembled.web.page.RollStep.Progress;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,7 +41,7 @@ class EnsembleViewTest {
     private String paused = "";
 
     private EnsembleView view(Decision decision, Condition condition, RolloutStatus rollout, RecordedCommit commit) {
-        EnsembleStatus status = StatusBuilder.bootstrapped()
+        EnsembleStatus status = StatusSketch.reconciled()
                 .conditions(condition, new Condition("Ready", "False", "", "it waits", BEGUN.toString(), 1L))
                 .members(
                         new MemberStatus(1, "kafka-0", "down", "0x10", "new", false, BEGUN.toString()),
@@ -62,7 +62,7 @@ class EnsembleViewTest {
         Requests requests = Requests.named(
                 name -> Optional.of(paused).filter(text -> name.equals(Requests.PAUSED) && !text.isEmpty()));
         StoredEnsemble accepted =
-                new StoredEnsemble(ID, SpecBuilder.voters(3).build(), 1, Optional.empty(), false, requests, status);
+                new StoredEnsemble(ID, SpecSketch.of(3).build(), 1, Optional.empty(), false, requests, status);
         ReconcileCycle.Result result =
                 new ReconcileCycle.Result(accepted, decision, Optional.empty(), observed, new History(List.of(commit)));
         return EnsembleView.of(ID, ReconcileResult.of(result, NOW, Duration.ZERO), "", NOW);

@@ -1,7 +1,7 @@
 package dev.ensembled.reconciler.cycle;
 
+import dev.ensembled.reconciler.FakeClock;
 import dev.ensembled.reconciler.Scene;
-import dev.ensembled.reconciler.SetClock;
 import dev.ensembled.reconciler.rollout.decision.Gate;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.RolloutStatus;
@@ -44,7 +44,7 @@ public final class BlockedCycle {
     }
 
     private EnsembleStatus run() {
-        new ReconcileCycle(world, world, world, new SetClock(() -> Scene.NOW)).run(Scene.ID);
+        new ReconcileCycle(world, world, world, FakeClock.following(() -> Scene.NOW)).run(Scene.ID);
         return world.status;
     }
 }

@@ -3,8 +3,8 @@ package dev.ensembled.reconciler.cycle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import dev.ensembled.reconciler.FakeClock;
 import dev.ensembled.reconciler.Scene;
-import dev.ensembled.reconciler.SetClock;
 import dev.ensembled.reconciler.cycle.ReconcileCycle.Result;
 import dev.ensembled.reconciler.history.History;
 import dev.ensembled.reconciler.observed.Instance.Disk;
@@ -33,7 +33,7 @@ class ReconcileCycleTest {
     private final ReconcileCycle cycle = anotherDaemon();
 
     private ReconcileCycle anotherDaemon() {
-        return new ReconcileCycle(world, world, world, new SetClock(now::get));
+        return new ReconcileCycle(world, world, world, FakeClock.following(now::get));
     }
 
     private Result run() {

@@ -1,6 +1,6 @@
 package dev.ensembled.reconciler.simulation.model;
 
-import dev.ensembled.reconciler.SetClock;
+import dev.ensembled.reconciler.FakeClock;
 import dev.ensembled.reconciler.observed.Membership;
 import java.time.Clock;
 import java.time.Instant;
@@ -163,6 +163,6 @@ public final class ModelCluster {
     }
 
     public Clock clock() {
-        return new SetClock(() -> Instant.ofEpochMilli(now));
+        return FakeClock.following(() -> Instant.ofEpochMilli(now));
     }
 }
