@@ -2,7 +2,7 @@ package dev.ensembled.reconciler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ensembled.reconciler.rollout.Gate;
+import dev.ensembled.reconciler.rollout.decision.Gate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Optional;

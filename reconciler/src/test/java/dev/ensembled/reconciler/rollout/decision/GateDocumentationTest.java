@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -24,8 +23,6 @@ class GateDocumentationTest {
     private static final Pattern LINK_WITHIN_THE_PAGE = Pattern.compile("\\]\\(#([a-z0-9-]+)\\)");
     private static final Pattern LINK_TO_THE_PAGE = Pattern.compile("stalled\\.md#([a-z0-9-]+)");
 
-    private static final Pattern LINK = Pattern.compile("\\[([^\\]]*)\\]\\([^)]*\\)");
-
     private static String page() throws Exception {
         return Files.readString(ROOT.resolve(PAGE));
     }
@@ -39,12 +36,10 @@ class GateDocumentationTest {
                 .startsWith("Waits for " + gate.waitsFor().name().toLowerCase(Locale.ROOT));
     }
 
-    /** The command line shows them without the page, so they have no markup there. */
+    /** The CLI shows the advice without the surrounding page. GateAdviceTest checks that the page has the same sentences. */
     @ParameterizedTest
     @EnumSource(Gate.class)
-    void sectionSaysWhenTheGateOpensAndWhatToDoInItsWords(Gate gate) throws Exception {
-        assertThat(gate.opensWhen()).isEqualTo(item(section(gate), "Opens when"));
-        assertThat(gate.whatToDo()).isEqualTo(item(section(gate), "What to do"));
+    void gateHasAdviceThatStandsAlone(Gate gate) {
         assertThat(gate.whatToDo().orElse("")).doesNotContain("below");
         assertThat(gate.opensWhen().or(gate::whatToDo)).isPresent();
     }
@@ -53,16 +48,6 @@ class GateDocumentationTest {
         return page().split("\n#### `" + gate + "`\n", -1)[1]
                 .split("\n#+ ", -1)[0]
                 .strip();
-    }
-
-    /** A list item after its title, on one line and without markup; empty if the section has none. */
-    private static Optional<String> item(String section, String title) {
-        return Pattern.compile("^- \\*\\*" + title + "\\*\\*:?(.*(\\n +.*)*)", Pattern.MULTILINE)
-                .matcher(section)
-                .results()
-                .map(item -> LINK.matcher(item.group(1)).replaceAll("$1"))
-                .map(text -> text.replace("`", "").replaceAll("\\s+", " ").strip())
-                .findFirst();
     }
 
     @Test
