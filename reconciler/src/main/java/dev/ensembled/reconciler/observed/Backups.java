@@ -4,19 +4,19 @@ import dev.ensembled.reconciler.spec.model.BackupStatus;
 import java.util.Optional;
 
 /**
- * The backups of an ensemble, and what goes on with them beside the servers.
+ * The backups of an ensemble, and the progress of a restore.
  *
- * @param status empty where it is not known, so that the last report holds
- * @param filling how far the volumes are filled with a backup
+ * @param status empty if unknown, in which case the last reported status is kept
+ * @param filling the progress of restoring a backup to the volumes
  */
 public record Backups(Optional<BackupStatus> status, Filling filling) {
     public static final Backups UNKNOWN = new Backups(Optional.empty(), Filling.NOT_BEGUN);
 
     /**
-     * How far the volumes are filled.
+     * The progress of restoring a backup to the volumes.
      *
-     * @param detail what is done, or why it failed and what to do; for people
-     * @param epoch the epoch that was written to the volumes; 0 until they are filled
+     * @param detail a message for the user: the current activity, or the failure and its remedy
+     * @param epoch the epoch that was written to the volumes; 0 until they are restored
      */
     public record Filling(State state, String detail, long epoch) {
         public static final Filling NOT_BEGUN = new Filling(State.NOT_BEGUN, "");
@@ -25,11 +25,11 @@ public record Backups(Optional<BackupStatus> status, Filling filling) {
             this(state, detail, 0);
         }
 
-        /** What is known of it. */
+        /** The phase of the restore. */
         public enum State {
             NOT_BEGUN,
             RUNNING,
-            /** The backup can be restored; no volume was written for that. */
+            /** The backup was verified to be restorable, without writing to any volume. */
             CHECKED,
             DONE,
             FAILED

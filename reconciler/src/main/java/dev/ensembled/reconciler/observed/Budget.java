@@ -4,13 +4,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A disruption budget that covers members of the ensemble, by any owner.
+ * A PDB that covers members of the ensemble, whoever owns it.
  *
- * @param name the name on the platform
- * @param members ids of the members whose instances it selects
- * @param disruptionsAllowed how many of them may be evicted now
- * @param current false while its status is behind its spec: then nothing may be concluded from it
- * @param ownMaxUnavailable the value of the ensemble's own PDB; empty for the budgets of other owners
+ * @param name the PDB's name
+ * @param members the ids of the members whose pods it selects
+ * @param disruptionsAllowed how many of those pods may be evicted now
+ * @param current false while the PDB's status lags behind its spec and cannot be trusted
+ * @param ownMaxUnavailable {@code maxUnavailable} of the ensemble's own PDB; empty for the PDBs of other owners
  */
 public record Budget(
         String name,
@@ -22,12 +22,12 @@ public record Budget(
         members = Set.copyOf(members);
     }
 
-    /** Creates a budget whose value ensembled does not set. */
+    /** Creates a PDB that ensembled does not manage. */
     public Budget(String name, Set<Integer> members, int disruptionsAllowed, boolean current) {
         this(name, members, disruptionsAllowed, current, Optional.empty());
     }
 
-    /** Returns this budget as if ensembled did not set its value. */
+    /** Returns a copy without {@code ownMaxUnavailable}, as if ensembled did not manage the PDB. */
     public Budget withoutValue() {
         return new Budget(name, members, disruptionsAllowed, current);
     }

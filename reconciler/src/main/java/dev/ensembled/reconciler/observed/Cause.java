@@ -6,8 +6,9 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * The failures that a server's log reveals, on every platform: the signature in the log, the cause, and a remedy that loses no
- * write. If a log has several signatures, the first one of this table counts.
+ * The failures that can be recognized in a server's log, on every platform. Each has a signature to search for, an
+ * explanation, and a remedy that loses no write. If a log matches several signatures, the constant that is declared
+ * first wins.
  */
 public enum Cause {
     HEAP_FULL(
@@ -21,7 +22,7 @@ public enum Cause {
             "raise spec.storage.size or spec.storage.log.size and push, or free space on the disk"
                     + " of a local ensemble. Do not delete ZooKeeper's files"),
 
-    /** The check before the start reports this. */
+    /** Reported by the start script's pre-start check. */
     WRONG_OWNER(
             "/[^\\s]{1,200} belongs to [0-9]{1,10}:[0-9]{1,10}, but the server runs as ([0-9]{1,10}:[0-9]{1,10})",
             "It may not write to its volume, because the pod has no fsGroup or the storage driver ignores it",
@@ -32,7 +33,10 @@ public enum Cause {
             "It cannot access a file",
             "repair the volume, or give the server's user access to the file"),
 
-    /** A length that is negative, or 500 MB and more, was read from a damaged file: four bytes of text are above that. */
+    /**
+     * Matches only lengths below 500 MB. A negative or larger length comes from a damaged file: any four bytes of text
+     * decode to more than that.
+     */
     RECORD_TOO_LARGE(
             "Unreasonable length = ([1-4]?[0-9]{1,8})\\b",
             "A znode or a transaction is larger than jute.maxbuffer allows",
@@ -40,7 +44,7 @@ public enum Cause {
                     + " push. If digest.enabled was changed, set it and serializeLastProcessedZxid.enabled to false"
                     + " instead. No data is lost"),
 
-    /** The check before the start reports this; ZooKeeper itself only finds that the header of the file is invalid. */
+    /** Reported by the start script's pre-start check. ZooKeeper itself only reports an invalid file header. */
     LOG_OF_ZEROS(
             "the newest transaction log, (log\\.[0-9a-f]{1,16}), contains only zeros",
             "A power failure can leave such a file, and it holds no transaction",
@@ -62,7 +66,7 @@ public enum Cause {
         this.remedy = remedy;
     }
 
-    /** Returns the cause that a log reveals; empty if it has no signature of this table. */
+    /** Returns the first cause whose signature occurs in the log, if any. */
     public static Optional<Cause> in(String log) {
         return Arrays.stream(values())
                 .filter(cause -> cause.find(log).isPresent())
@@ -79,7 +83,7 @@ public enum Cause {
         return explanation;
     }
 
-    /** What a person does, as a clause; {@link Diagnosis} fills in a value or a command where it needs one. */
+    /** What the user should do, as a clause. {@link Diagnosis} replaces any {@code %s} with a value or a command. */
     public String remedy() {
         return remedy;
     }

@@ -4,24 +4,27 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * A certificate with which servers identify themselves.
+ * A certificate that the servers present.
  *
- * @param use between which clients and servers, as in {@code spec.tls}
- * @param source what people call the Secret or the directory from which it comes
- * @param begins when it became valid
- * @param expires the last moment at which it is valid
- * @param refusal why another certificate that the source has now is not used, and what to do; empty if there is none
+ * @param use the connections that it secures, as named in {@code spec.tls}
+ * @param source the display name of the Secret or directory that contains it
+ * @param begins the start of its validity period
+ * @param expires the end of its validity period
+ * @param refusal why a newer certificate in the source was rejected, and what to do; empty if none was rejected
  */
 public record CertificateInUse(String use, String source, Instant begins, Instant expires, String refusal) {
-    /** Enough for people who have to ask others for a certificate. */
+    /** Long enough for users who have to request a certificate from another team. */
     private static final Duration LONGEST_NOTICE = Duration.ofDays(14);
 
-    /** cert-manager renews a certificate when a third of its time is left: with less than this, the renewal has failed. */
-    private static final int NOTICE_PART = 5;
+    /**
+     * cert-manager renews a certificate when a third of its lifetime is left. If only a fifth is left, the renewal has
+     * failed.
+     */
+    private static final int NOTICE_DIVISOR = 5;
 
     /** Whether the certificate should have been renewed by this time. */
     public boolean isOverdue(Instant now) {
-        Duration part = Duration.between(begins, expires).dividedBy(NOTICE_PART);
+        Duration part = Duration.between(begins, expires).dividedBy(NOTICE_DIVISOR);
         Duration notice = part.compareTo(LONGEST_NOTICE) < 0 ? part : LONGEST_NOTICE;
         return now.isAfter(expires.minus(notice));
     }
@@ -30,7 +33,7 @@ public record CertificateInUse(String use, String source, Instant begins, Instan
         return now.isAfter(expires);
     }
 
-    /** What is wrong with a certificate that is overdue, and what to do. */
+    /** Describes an overdue certificate and what to do about it. */
     public String problem(Instant now) {
         return "the certificate in " + source
                 + (hasExpired(now)

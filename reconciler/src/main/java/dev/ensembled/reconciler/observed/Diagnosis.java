@@ -4,33 +4,33 @@ import java.util.Optional;
 import java.util.regex.MatchResult;
 
 /**
- * Why one server does not serve, by its log.
+ * Why a server does not serve, according to its log.
  *
- * @param signature the text in the log that reveals the cause
- * @param remedy what a person does, with the value or the command for this server
+ * @param signature the log text that identifies the cause
+ * @param remedy what the user should do, including the value or command for this server
  */
 public record Diagnosis(Cause cause, String signature, String remedy) {
 
-    /** The shell commands of a platform that repair one server. They delete nothing. */
+    /** A platform's shell commands for repairing one server. None of them deletes data. */
     public interface Commands {
         /** Moves a transaction log out of the database of a server that does not start. */
         String moveLogAside(String fileName);
 
-        /** Renames the directory of the snapshots and restarts the server, which then finds no data. */
+        /** Renames the snapshot directory and restarts the server, which then starts without data. */
         String moveDataAsideAndRestart();
 
-        /** Returns how to give the server's volumes to an owner, which is written as {@code UID:GID}. */
+        /** Changes the owner of the server's volumes to the given {@code UID:GID}. */
         String changeOwner(String owner);
     }
 
-    /** Returns what the last output of a server that has ended reveals. */
+    /** Diagnoses a server that has exited, from its last output. */
     public static Optional<Diagnosis> ofExit(String output, Commands commands) {
         return Cause.in(output).flatMap(cause -> of(cause, output, commands));
     }
 
     /**
-     * Returns why a running server cannot sync with the leader, by its recent log. Other signatures do not count there: a server
-     * that goes on running may have logged them about anything, such as a socket.
+     * Diagnoses a running server that cannot sync with the leader, from its recent log. Only two causes are considered:
+     * a running server may log the other signatures for unrelated reasons, such as a socket error.
      */
     public static Optional<Diagnosis> ofSync(String recentLog, Commands commands) {
         return of(Cause.RECORD_TOO_LARGE, recentLog, commands).or(() -> of(Cause.EPOCH_AHEAD, recentLog, commands));

@@ -14,7 +14,9 @@ import java.util.regex.Pattern;
 public record DiskReport(int dataPercent, int logPercent, List<Long> slowFsyncMillis) {
     public static final DiskReport NOTHING = new DiskReport(0, 0, List.of());
 
-    /** How much of the log a report covers, and so how long a finding outlasts its last line. */
+    /**
+     * The time span of the log that a report covers. A finding therefore persists this long after its last log line.
+     */
     public static final Duration WINDOW = Duration.ofMinutes(3);
 
     private static final Pattern DATA_FULL = fullness("/data");
@@ -27,7 +29,7 @@ public record DiskReport(int dataPercent, int logPercent, List<Long> slowFsyncMi
         slowFsyncMillis = List.copyOf(slowFsyncMillis);
     }
 
-    /** Reads ZooKeeper's warnings and the lines of the start script from a log. */
+    /** Parses ZooKeeper's fsync warnings and the start script's disk usage lines. */
     public static DiskReport parse(String log) {
         return new DiskReport(
                 highest(DATA_FULL, log),
@@ -39,7 +41,7 @@ public record DiskReport(int dataPercent, int logPercent, List<Long> slowFsyncMi
                         .toList());
     }
 
-    /** How full the fuller volume is. */
+    /** The usage of the fuller volume. */
     public int percent() {
         return Math.max(dataPercent, logPercent);
     }

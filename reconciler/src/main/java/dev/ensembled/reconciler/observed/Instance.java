@@ -7,36 +7,35 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * What hosts a server: a pod, or a process of the local platform.
+ * The pod, or in local mode the process, that hosts a server.
  *
  * @param name the name that the platform's own tools use
- * @param uid differs for each instance of a member, and is the precondition of every step on it
- * @param version of the platform's object for it (a resourceVersion); empty where the platform has none
- * @param revision the revision of the pod template from which it was created; empty if unknown
- * @param aspects the parts of that revision by name, as digests, which show why it is outdated
- * @param phase its phase, including terminating
- * @param problem what keeps its server from running, as far as a decision depends on it
- * @param reason the platform's reason for a phase other than plain running, such as CrashLoopBackOff, for people only;
- *     may be empty
- * @param message the platform's own message, for people only; may be empty
- * @param ready whether the platform sends clients to it
- * @param since the time since which it has been ready, or not ready
- * @param created when it was created
- * @param location the node on which it is; empty if none
- * @param zone of that node; empty if it is not known
- * @param disk the disk state that its start script reports
- * @param permit the start permit that was given to this instance, for a server without data of its own; empty if it has none
- * @param moved how many bytes its server has read, received and written since it was started; reported only while the
- *     server does not serve and still moves data, and only where the platform can report it
- * @param diskReport how full and how slow its volumes are
- * @param heapBytes the maximum heap with which its server was started; empty if that is not known
- * @param carriesPermit whether its metadata contains a start permit, which a backup would copy: its own, or one that was
- *     given to another instance
- * @param image of its server, as the platform names it; empty where the platform runs no images
- * @param unresolvedName the DNS name by which its peers find it, if that name does not resolve; empty if it does, or if
- *     the platform cannot tell
- * @param starting whether its process runs, and has not been ready since it was started
- * @param diagnosis why its server does not serve; empty if its log does not reveal that
+ * @param uid unique among the instances of a member; every step on the instance uses it as a precondition
+ * @param version the pod's resourceVersion; empty if the platform has no such version
+ * @param revision the revision of the pod template from which the instance was created; empty if unknown
+ * @param aspects the digests of that revision's parts by name, which show why the instance is outdated
+ * @param phase the lifecycle phase, including terminating
+ * @param problem what keeps the server from running, if a decision depends on it
+ * @param reason the platform's reason for an abnormal phase, such as CrashLoopBackOff; for display only, may be empty
+ * @param message the platform's own message; for display only, may be empty
+ * @param ready whether the platform routes clients to the instance
+ * @param since when {@code ready} last changed
+ * @param created the creation time
+ * @param location the instance's node; empty if it has none
+ * @param zone the node's zone; empty if unknown
+ * @param disk the disk state that the start script reports
+ * @param permit the start permit that was issued to this instance, which lets a server start without data of its own
+ * @param moved the bytes that the server has read, received and written since it started; present only while the server
+ *     does not serve and is still transferring data, and only if the platform can report it
+ * @param diskReport how full and how slow the volumes are
+ * @param heapBytes the maximum heap with which the server was started; empty if unknown
+ * @param carriesPermit whether the metadata contains any start permit, even one issued to a different instance; a
+ *     backup would copy it
+ * @param image the server's image; empty if the platform runs no images
+ * @param unresolvedName the server's DNS name if that name does not resolve; empty if it resolves, or if the platform
+ *     cannot check
+ * @param starting whether the process is running but has not been ready since it started
+ * @param diagnosis why the server does not serve; empty if its log shows no known cause
  */
 public record Instance(
         String name,
@@ -68,7 +67,7 @@ public record Instance(
         aspects = Map.copyOf(aspects);
     }
 
-    /** Returns a builder for an instance that runs, is not ready, and was created at this time. */
+    /** Returns a builder for an instance that is running but not ready. */
     public static Builder builder(String name, String uid, Instant created) {
         return new Builder(name, uid, created);
     }
@@ -79,17 +78,17 @@ public record Instance(
     }
 
     /**
-     * The disk state that a server found. In every state other than {@code FINE} the server does not start, and its start
-     * script ends with the exit code of that state.
+     * The state in which the start script found the disk. In any state other than {@code FINE}, the script exits with
+     * that state's code instead of starting the server.
      */
     public enum Disk {
-        /** Its own data, or nothing was reported. */
+        /** The disk has the server's own data, or no state was reported. */
         FINE(0),
-        /** Nothing, or what the server left when it was removed: it must not vote. */
+        /** The disk is empty, or has only the leftovers of a removed member. The server must not vote. */
         BLANK(81),
-        /** The data of another server or of another ensemble. */
+        /** The disk has the data of a different server or ensemble. */
         FOREIGN(82),
-        /** Data that the server cannot read. */
+        /** The server cannot read the data. */
         CORRUPT(83);
 
         private final int exitCode;
@@ -98,7 +97,10 @@ public record Instance(
             this.exitCode = exitCode;
         }
 
-        /** The state that the start script reported with this exit code; a server that it started may end with any other. */
+        /**
+         * Returns the state for an exit code of the start script. Any other code comes from the server and maps to
+         * {@code FINE}.
+         */
         public static Disk ofExitCode(int code) {
             return Arrays.stream(values())
                     .filter(state -> state.exitCode == code)
@@ -107,7 +109,7 @@ public record Instance(
         }
     }
 
-    /** How a server starts that has no data of its own, or data of another ensemble. */
+    /** How a server may start when it has no data, or has the data of a different ensemble. */
     public enum StartPermit {
         /** With an empty database, together with the other bootstrap members. */
         BOOTSTRAP,
@@ -119,59 +121,62 @@ public record Instance(
 
     /** The phase of an instance. */
     public enum Phase {
-        /** Accepted, but its process was never started: unschedulable, volume not attached, image not pulled. */
+        /** Accepted but never started: it is unschedulable, a volume is not attached, or an image is not pulled. */
         PENDING,
-        /** Its process runs, whether its server serves or not. */
+        /** The process is running, whether or not the server serves. */
         RUNNING,
-        /** Its process ended and is not running at this moment, as in a crash loop. */
+        /** The process has exited and is not running now, as in a crash loop. */
         CRASHED,
-        /** Asked to end, and possibly still serving. */
+        /** Asked to terminate, and possibly still serving. */
         TERMINATING,
-        /** The platform no longer knows its state, as for a pod on a node that does not answer. */
+        /** The platform has lost track of the instance, as for a pod on an unreachable node. */
         UNKNOWN
     }
 
-    /** A problem of an instance on which a decision depends. The platform recognizes it. */
+    /** A problem that the platform detects in an instance, and that affects a decision. */
     public enum Problem {
-        /** None, or none on which a decision depends. */
+        /** No problem that affects a decision. */
         NONE,
-        /** No node accepts it. */
+        /** No node can run the pod. */
         UNSCHEDULABLE,
         /** An image cannot be pulled. */
         IMAGE,
         /** A volume cannot be attached or mounted. */
         VOLUME,
-        /** One of the volumes with its data cannot be mounted, as when the disk of its node was wiped. */
+        /** A data volume cannot be mounted, for example because the node's disk was wiped. */
         DATA_VOLUME,
-        /** Its process ended repeatedly, and the platform delays the next start longer and longer. */
+        /** The process has exited repeatedly, and the platform is backing off before the next start. */
         BACK_OFF,
-        /** Its server last ended because its heap was full. */
+        /** The server last exited because its heap was full. */
         HEAP_FULL,
-        /** Its process was last ended because it reached its memory limit. */
+        /** The process was last killed for reaching its memory limit. */
         MEMORY_LIMIT,
         /**
-         * Its process runs on a node that answers, and for some time has answered neither ensembled nor its probe. The
-         * message of the instance is the command that restarts it.
+         * The process is running on a reachable node, but has answered neither ensembled nor its probe for some time.
+         * The instance's message is the command that restarts it.
          */
         UNRESPONSIVE
     }
 
-    /** Whether it is known for certain that no server process runs in it. */
+    /** Whether it is certain that no server process is running. */
     public boolean knownNotRunning() {
         return phase == Phase.PENDING || phase == Phase.CRASHED;
     }
 
-    /** Whether its server last ended because it ran out of memory, which would happen again. */
+    /** Whether the server last exited because it ran out of memory, which would happen again. */
     public boolean ranOutOfMemory() {
         return problem == Problem.HEAP_FULL || problem == Problem.MEMORY_LIMIT;
     }
 
-    /** Whether its server cannot serve at this revision however long it is given: it needs more memory, a larger buffer, or access to its volume. */
+    /**
+     * Whether waiting cannot help the server at this revision: it needs more memory, a larger buffer, or access to its
+     * volume.
+     */
     public boolean wouldFailAgain() {
         return ranOutOfMemory() || has(Cause.RECORD_TOO_LARGE) || has(Cause.WRONG_OWNER);
     }
 
-    /** Whether the log of its server reveals this cause. */
+    /** Whether the server's log shows this cause. */
     public boolean has(Cause cause) {
         return diagnosis.filter(found -> found.cause() == cause).isPresent();
     }
@@ -286,7 +291,7 @@ public record Instance(
                     .message(restartCommand);
         }
 
-        /** Sets whether it is ready, and the time since which it has been so. */
+        /** Sets the readiness and the time of its last change. */
         public Builder ready(boolean value, Instant from) {
             ready = value;
             since = from;
@@ -323,7 +328,7 @@ public record Instance(
             return this;
         }
 
-        /** Sets the heap from the options of the JVM, of which the last {@code -Xmx} counts. */
+        /** Sets the heap from the JVM options. The last {@code -Xmx} wins. */
         public Builder heapOf(String jvmOptions) {
             heapBytes = MAX_HEAP.matcher(jvmOptions)
                     .results()

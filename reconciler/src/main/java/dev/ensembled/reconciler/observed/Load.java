@@ -4,12 +4,12 @@ package dev.ensembled.reconciler.observed;
  * What a serving server reports about its data and its work. A value that the server does not report is zero.
  *
  * @param dataBytes the approximate size of all paths and values
- * @param fileBytes the length of its snapshots and transaction logs, including preallocated space that is not in use
- * @param outstandingRequests client requests that wait for a response
+ * @param fileBytes the size of the snapshots and transaction logs, including unused preallocated space
+ * @param outstandingRequests client requests that are waiting for a response
  * @param responses packets sent to clients since the last election
  * @param rejectedConnections connections rejected at a limit since the process started
- * @param fsyncs of the transaction log since the process started, with their total time in milliseconds
- * @param writes to znodes since the process started, with their total size in bytes
+ * @param fsyncs transaction log fsyncs since the process started, with their total time in milliseconds
+ * @param writes znode writes since the process started, with their total size in bytes
  */
 public record Load(
         long dataBytes,
@@ -22,7 +22,7 @@ public record Load(
         Total fsyncs,
         Total writes) {
 
-    /** Returns the load of a server of which only the size of the data is known. */
+    /** Returns a load in which only the data size is known. */
     public static Load ofData(long dataBytes) {
         return new Load(dataBytes, 0, 0, 0, 0, 0, 0, Total.ZERO, Total.ZERO);
     }
@@ -31,7 +31,7 @@ public record Load(
     public record Total(long count, long sum) {
         public static final Total ZERO = new Total(0, 0);
 
-        /** Returns what was added after an earlier total. A total that has decreased was reset, so all of it is new. */
+        /** Returns the increase since an earlier total. If the total has decreased, it was reset and counts in full. */
         public Total since(Total earlier) {
             return count < earlier.count || sum < earlier.sum
                     ? this

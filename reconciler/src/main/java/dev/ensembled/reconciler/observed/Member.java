@@ -6,16 +6,16 @@ import java.util.Optional;
 /**
  * One member of the ensemble: its id, its instance, and what its server reports.
  *
- * @param id the server's id (myid), from 1
- * @param clientAddress host and port at which its server accepts clients; empty while it has none
+ * @param id the server's id (myid), starting at 1
+ * @param clientAddress where the server accepts clients; empty while it has no address
  */
 public record Member(int id, Optional<Instance> instance, Server server, Optional<HostPort> clientAddress) {
 
     /**
-     * A host, as a name or an IP address, and a port.
+     * A host name or IP address, and a port.
      *
-     * @param tls what a connection needs; empty if it is made without TLS
-     * @param users whether clients can log in there as users
+     * @param tls what a TLS connection needs; empty for a plaintext connection
+     * @param users whether clients can authenticate there with SASL
      */
     public record HostPort(String host, int port, Optional<TlsAccess> tls, boolean users) {
         public HostPort(String host, int port) {
@@ -26,9 +26,9 @@ public record Member(int id, Optional<Instance> instance, Server server, Optiona
             this(host, port, tls, false);
         }
 
-        /** Returns this address of a server that may have users. */
-        public HostPort withUsers(boolean has) {
-            return new HostPort(host, port, tls, has);
+        /** Returns a copy with or without SASL users. */
+        public HostPort withUsers(boolean hasUsers) {
+            return new HostPort(host, port, tls, hasUsers);
         }
 
         @Override
@@ -37,40 +37,42 @@ public record Member(int id, Optional<Instance> instance, Server server, Optiona
         }
     }
 
-    /** Whether it takes requests. */
+    /** Whether the server accepts requests. */
     public boolean serves() {
         return server.isServing();
     }
 
-    /** Whether it leads. */
+    /** Whether the server is the leader. */
     public boolean leads() {
         return server.isServingAs(Server.Role.LEADER);
     }
 
-    /** Whether its server answers: it serves, or reports that it does not. */
+    /** Whether the server answers: it either serves, or reports that it does not. */
     public boolean answers() {
         return serves() || server.isNotServing();
     }
 
-    /** Whether it serves, in an instance that is ready and is not terminating. */
+    /** Whether the server serves, and its instance is ready and not terminating. */
     public boolean isHealthy() {
         return serves()
                 && instance.filter(running -> running.phase() == Phase.RUNNING && running.ready())
                         .isPresent();
     }
 
-    /** Whether the state of its server is unknown. The server need not be read when its instance is known not to run. */
+    /**
+     * Whether the server's state is unknown. A failed read does not count if the instance is known not to be running.
+     */
     public boolean isUnknown() {
         boolean notRunning = instance.filter(Instance::knownNotRunning).isPresent();
         return (server.isUnknown() && !notRunning)
-                || instance.filter(lost -> lost.phase() == Phase.UNKNOWN).isPresent();
+                || instance.filter(current -> current.phase() == Phase.UNKNOWN).isPresent();
     }
 
-    /** Whether its start script found that its disk is blank, belongs to another server, or is unreadable. */
+    /** Whether the start script found the disk blank, unreadable, or holding a different server's data. */
     public boolean lostItsData() {
         return !serves()
-                && instance.filter(refusing -> refusing.disk() != Instance.Disk.FINE)
-                        .filter(refusing -> refusing.phase() != Phase.TERMINATING)
+                && instance.filter(current -> current.disk() != Instance.Disk.FINE)
+                        .filter(current -> current.phase() != Phase.TERMINATING)
                         .isPresent();
     }
 }

@@ -13,12 +13,14 @@ import java.util.stream.Stream;
 /**
  * A committed membership: the voters, the observers, and how votes are counted.
  *
- * @param version of the configuration; grows with each reconfiguration, and is the precondition of the next
- * @param voters ids of the servers that vote
- * @param observers ids of the servers that receive all commits and do not vote
- * @param groups the group of each voter where votes are counted by groups ({@code group.N}); empty for a plain majority
- * @param weights of voters ({@code weight.N}) that are not 1; they count only together with groups, as in ZooKeeper
- * @param tlsOnly ids of the servers that accept clients only with TLS: their port without it is closed to other hosts
+ * @param version the configuration version; each reconfiguration increases it and uses it as a precondition
+ * @param voters the ids of the servers that vote
+ * @param observers the ids of the servers that receive all commits but do not vote
+ * @param groups each voter's group in a hierarchical quorum ({@code group.N}); empty for a plain majority
+ * @param weights the voters' weights other than 1 ({@code weight.N}); as in ZooKeeper, they apply only together with
+ *     groups
+ * @param tlsOnly the ids of the servers that accept only TLS clients, because their plaintext port is closed to other
+ *     hosts
  */
 public record Membership(
         long version,
@@ -36,7 +38,7 @@ public record Membership(
         tlsOnly = Set.copyOf(tlsOnly);
     }
 
-    /** Returns a membership whose servers accept clients without TLS. */
+    /** Creates a membership whose servers all accept plaintext clients. */
     public Membership(
             long version,
             Set<Integer> voters,
@@ -51,7 +53,7 @@ public record Membership(
         return new Membership(version, voters, observers, Map.of(), Map.of());
     }
 
-    /** Returns the membership of servers that are numbered from an id on: first the voters, then the observers. */
+    /** Returns a membership with consecutive ids from {@code firstId}: first the voters, then the observers. */
     public static Membership ofFirst(int firstId, int voters, int observers) {
         return ofMajority(0, ids(firstId, voters), ids(firstId + voters, observers));
     }
@@ -83,17 +85,20 @@ public record Membership(
         return ids().stream().mapToInt(Integer::intValue).max().orElse(0);
     }
 
-    /** Returns this membership as it is committed with a version. */
+    /** Returns a copy with the given version. */
     public Membership committedAs(long number) {
         return new Membership(number, voters, observers, groups, weights, tlsOnly);
     }
 
-    /** Returns this membership with these servers accepting clients only with TLS, and no others. */
+    /** Returns a copy in which exactly the given servers accept only TLS clients. */
     public Membership withTlsOnly(Set<Integer> members) {
         return new Membership(version, voters, observers, groups, weights, members);
     }
 
-    /** Returns this membership with a member in a role that it did not have. A new member accepts the clients that all others accept. */
+    /**
+     * Returns a copy with a member added, or with its role changed. If all existing members are TLS-only, so is a new
+     * member.
+     */
     public Membership with(int member, boolean voter) {
         Set<Integer> voting = new TreeSet<>(voters);
         Set<Integer> observing = new TreeSet<>(observers);
@@ -117,12 +122,12 @@ public record Membership(
         return new Membership(version, voting, observing, groups, weights, secure);
     }
 
-    /** Returns this membership with votes counted in another way. */
+    /** Returns a copy with different groups and weights. */
     public Membership counting(Map<Integer, Integer> byGroups, Map<Integer, Integer> byWeights) {
         return new Membership(version, voters, observers, byGroups, byWeights, tlsOnly);
     }
 
-    /** Whether both have the same members, groups and weights, regardless of their versions and of the clients that they accept. */
+    /** Whether both have the same members, groups and weights. Versions and {@code tlsOnly} are ignored. */
     public boolean sameAs(Membership other) {
         return voters.equals(other.voters)
                 && observers.equals(other.observers)

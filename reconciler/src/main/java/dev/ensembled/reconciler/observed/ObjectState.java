@@ -3,14 +3,14 @@ package dev.ensembled.reconciler.observed;
 import java.util.List;
 
 /**
- * How one wanted object differs from the object that exists.
+ * How a live object differs from the desired object.
  *
- * @param kind of the object, such as StatefulSet
- * @param name of the object
- * @param state what has to be done about it
- * @param fields the paths that differ, for people; empty when the object is missing or current
- * @param changedBy the field manager that changed it, if it is known and is not ensembled; otherwise empty
- * @param version of the object that was observed, as the precondition of a change; none if there is nothing to change
+ * @param kind the object's kind, such as StatefulSet
+ * @param name the object's name
+ * @param state what has to be done about the object
+ * @param fields the paths that differ, for display; empty if the object is missing or current
+ * @param changedBy the field manager that changed the object; empty if that is unknown or is ensembled
+ * @param version the observed version, which is the precondition of a write; {@code NONE} if there is nothing to change
  */
 public record ObjectState(
         String kind, String name, State state, List<String> fields, String changedBy, ObjectVersion version) {
@@ -18,31 +18,34 @@ public record ObjectState(
         fields = List.copyOf(fields);
     }
 
-    /** Creates the state of an object that does not exist, or whose platform has no versions of objects. */
+    /** Creates the state of an object that does not exist, or whose platform does not version objects. */
     public ObjectState(String kind, String name, State state, List<String> fields, String changedBy) {
         this(kind, name, state, fields, changedBy, ObjectVersion.NONE);
     }
 
-    /** Returns the same, observed in this version. */
+    /** Returns a copy with the given observed version. */
     public ObjectState in(ObjectVersion observed) {
         return new ObjectState(kind, name, state, fields, changedBy, observed);
     }
 
     /** What has to be done about an object. */
     public enum State {
-        /** As wanted. */
+        /** The object matches the desired object. */
         CURRENT,
-        /** It does not exist and never did, as far as is known. */
+        /** The object does not exist and, as far as is known, never did. */
         MISSING,
         /** The spec is newer than the object. */
         OUTDATED,
         /** Another manager changed or deleted what ensembled had applied. */
         DRIFTED,
-        /** As wanted, except for fields that only change when it is recreated, such as the size in claim templates. */
+        /** The object matches except for immutable fields, such as the size in a claim template. */
         LAGGING,
-        /** Created by ensembled, and no longer wanted. */
+        /** ensembled created the object, but no longer needs it. */
         SURPLUS,
-        /** In a drift conflict: another manager keeps overwriting it. It is left alone for some time, and reported. */
+        /**
+         * Another manager keeps overwriting the object. ensembled reports the conflict and leaves the object alone for
+         * a while.
+         */
         DRIFT_CONFLICT
     }
 
@@ -54,7 +57,7 @@ public record ObjectState(
         };
     }
 
-    /** Whether this is the object that has the pod template and the number of replicas. */
+    /** Whether this object holds the pod template and the replica count. */
     public boolean isWorkload() {
         return kind.equals("StatefulSet") || kind.equals("Configuration");
     }

@@ -1,16 +1,17 @@
 package dev.ensembled.reconciler.observed;
 
 /**
- * Which object was observed, in which version: the precondition of a write that was decided on it.
+ * The identity and version of an observed object. A write that is based on the observation uses them as its
+ * precondition.
  *
- * @param uid of the object; empty if there was none, or if objects of the platform have none
- * @param content changes with everything but the status of the object
+ * @param uid the object's UID; empty if the object did not exist, or if the platform has no UIDs
+ * @param content changes whenever any part of the object other than its status changes
  */
 public record ObjectVersion(String uid, String content) {
-    /** There was no object. */
+    /** The object did not exist. */
     public static final ObjectVersion NONE = new ObjectVersion("", "");
 
-    /** Whether there was an object. */
+    /** Whether the object existed. */
     public boolean exists() {
         return !uid.isEmpty();
     }

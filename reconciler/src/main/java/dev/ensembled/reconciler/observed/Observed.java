@@ -12,20 +12,21 @@ import java.util.function.Consumer;
 /**
  * One observation of an ensemble.
  *
- * @param objects the state of each wanted object, in the order in which they are applied
- * @param revisions of the pod template
- * @param members every member that should exist or exists, by id
- * @param budgets every disruption budget that covers a member
- * @param replicas how many replicas the platform keeps now
- * @param remains whether anything exists that may hold data of this ensemble, also from an earlier time
- * @param volumes of the members
- * @param certificates with which the servers identify themselves
- * @param refusedUsers why servers keep the users that they have although the Secret with them changed, and what to do; empty if they do not
- * @param backups the backups, and what goes on with them
- * @param rejections of the spec and of steps
- * @param connection where clients connect; empty if that cannot be observed now
- * @param topology the nodes, and which of them the volumes can reach
- * @param status the last reported status, which is the only memory between two observations
+ * @param objects the state of each desired object, in the order in which they are applied
+ * @param revisions the revisions of the pod template
+ * @param members every member that exists or should exist, by id
+ * @param budgets every PDB that covers a member
+ * @param replicas the platform's current replica count
+ * @param remains whether anything exists that may hold data of this ensemble, including leftovers from an earlier one
+ * @param volumes the members' volumes
+ * @param certificates the certificates that the servers present
+ * @param refusedUsers why a change to the Secret with the SASL users was rejected, and what to do; empty if none was
+ *     rejected
+ * @param backups the backups, and the progress of a restore
+ * @param rejections the rejections of the spec and of steps
+ * @param connection the connection strings; empty if they cannot be observed now
+ * @param topology the nodes, and which of them can reach the volumes
+ * @param status the last reported status, which is the only state that must survive a restart of the daemon
  */
 public record Observed(
         List<ObjectState> objects,
@@ -50,7 +51,7 @@ public record Observed(
         certificates = List.copyOf(certificates);
     }
 
-    /** Creates the observation of a platform, which knows neither backups nor rejections. */
+    /** Creates an observation as a platform makes it, without backups or rejections. */
     public Observed(
             List<ObjectState> objects,
             Revisions revisions,
@@ -92,17 +93,18 @@ public record Observed(
         this(objects, Revisions.released(target), members, budgets, replicas, remains, volumes, List.of(), "", status);
     }
 
-    /** The observation of an ensemble that could not be observed yet; nothing may be decided by it. */
+    /** Returns a placeholder for an ensemble that could not be observed yet. No decision may be based on it. */
     public static Observed nothing(EnsembleStatus status) {
         return new Observed(List.of(), Optional.empty(), List.of(), List.of(), Replicas.NONE, false, List.of(), status);
     }
 
     /**
-     * The replicas that the platform keeps, from member 1 on.
+     * The replicas that the platform maintains, starting at member 1.
      *
-     * @param count 0 while it keeps none
-     * @param version of the platform's object that holds the count, which changes with it; empty where there is none
-     * @param incomplete the members for which the StatefulSet controller has work to do: the pod is missing, has ended for good, or lacks a PVC
+     * @param count the number of replicas; may be 0
+     * @param version the version of the object that holds the count; empty if there is none
+     * @param incomplete the members for which the StatefulSet controller has work to do: the pod is missing, has
+     *     terminated permanently, or lacks a PVC
      */
     public record Replicas(int count, String version, Set<Integer> incomplete) {
         public static final Replicas NONE = new Replicas(0, "");
@@ -116,7 +118,6 @@ public record Observed(
         }
     }
 
-    /** Returns this observation with these states of objects. */
     public Observed withObjects(List<ObjectState> changed) {
         return with(copy -> copy.objects = changed);
     }
@@ -126,52 +127,42 @@ public record Observed(
         return revisions.target();
     }
 
-    /** Returns this observation with these revisions. */
     public Observed withRevisions(Revisions changed) {
         return with(copy -> copy.revisions = changed);
     }
 
-    /** Returns this observation with these rejections. */
     public Observed withRejections(Rejections changed) {
         return with(copy -> copy.rejections = changed);
     }
 
-    /** Returns this observation with these nodes. */
     public Observed withTopology(Topology changed) {
         return with(copy -> copy.topology = changed);
     }
 
-    /** Returns this observation with these members. */
     public Observed withMembers(List<Member> changed) {
         return with(copy -> copy.members = changed);
     }
 
-    /** Returns this observation with these disruption budgets. */
     public Observed withBudgets(List<Budget> changed) {
         return with(copy -> copy.budgets = changed);
     }
 
-    /** Returns this observation with this number of replicas. */
     public Observed withReplicas(Replicas changed) {
         return with(copy -> copy.replicas = changed);
     }
 
-    /** Returns this observation with these volumes. */
     public Observed withVolumes(List<Volume> changed) {
         return with(copy -> copy.volumes = changed);
     }
 
-    /** Returns this observation with this status. */
     public Observed withStatus(EnsembleStatus changed) {
         return with(copy -> copy.status = changed);
     }
 
-    /** Returns this observation with these backups. */
     public Observed withBackups(Backups changed) {
         return with(copy -> copy.backups = changed);
     }
 
-    /** Returns this observation with these connection strings. */
     public Observed withConnection(Optional<Connection> changed) {
         return with(copy -> copy.connection = changed);
     }
@@ -196,7 +187,7 @@ public record Observed(
                 copy.status);
     }
 
-    /** The components, while some of them are replaced. */
+    /** A mutable copy of the components, for the {@code with} methods. */
     private final class Copy {
         private List<ObjectState> objects = Observed.this.objects;
         private Revisions revisions = Observed.this.revisions;
@@ -214,7 +205,7 @@ public record Observed(
         private EnsembleStatus status = Observed.this.status;
     }
 
-    /** The member that leads, if exactly one reports that it does. */
+    /** The leader, if exactly one member reports that role. */
     public Optional<Member> leader() {
         List<Member> leaders = members.stream().filter(Member::leads).toList();
         return leaders.size() == 1 ? Optional.of(leaders.get(0)) : Optional.empty();
@@ -233,7 +224,7 @@ public record Observed(
                 .collect(toUnmodifiableSet());
     }
 
-    /** The client addresses of all members that have one, in the form that a ZooKeeper client accepts. */
+    /** The members' client addresses as a ZooKeeper connection string. */
     public String connectString() {
         return members.stream()
                 .flatMap(member -> member.clientAddress().stream())

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What was rejected for an ensemble. A rejection blocks only what needs the rejected thing (docs/invariants.md, rule 13).
+ * What was rejected for an ensemble. A rejection blocks only the steps that depend on it (docs/invariants.md, rule 13).
  *
- * @param violations why the policy of the installation does not allow the stored spec; empty if it does
+ * @param violations why the daemon's policy does not allow the stored spec; empty if it does
  * @param unsupported why the platform cannot run the spec; empty if it can
- * @param steps that the platform rejected for this generation of the spec, the oldest first
+ * @param steps the steps that the platform rejected for this generation of the spec, oldest first
  */
 public record Rejections(Optional<String> violations, Optional<String> unsupported, List<Rejected> steps) {
     public static final Rejections NONE = new Rejections(Optional.empty(), Optional.empty(), List.of());
@@ -24,11 +24,11 @@ public record Rejections(Optional<String> violations, Optional<String> unsupport
      * @param step the key of the step
      * @param required whether the rejection blocks the spec
      * @param gate the name of the gate that the platform reported
-     * @param since when it was rejected first
-     * @param retryAt when it is tried again
+     * @param since the time of the first rejection
+     * @param retryAt the time of the next retry
      */
     public record Rejected(String step, boolean required, String gate, String reason, Instant since, Instant retryAt) {
-        /** Whether it is too early to try again. */
+        /** Whether it is too early to retry. */
         public boolean waitsAt(Instant now) {
             return now.isBefore(retryAt);
         }

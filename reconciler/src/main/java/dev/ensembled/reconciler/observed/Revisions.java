@@ -7,23 +7,28 @@ import java.util.Optional;
 /**
  * The revisions of the pod template that matter for an ensemble.
  *
- * @param target the revision that a new instance gets; empty while the platform has not computed it for what was applied last
- * @param unreleased what the spec asks for instead; empty if that is the pod template already
- * @param fallback the last revision that passed the sanity test, if the pod template is another one and can return to it
+ * @param target the revision that a new instance gets; empty until the platform has computed it for the last applied
+ *     template
+ * @param unreleased the template that the spec asks for; empty if it has already been released
+ * @param fallback the last revision that passed the sanity test, if it differs from the current template and can be
+ *     restored
  */
 public record Revisions(Optional<Revision> target, Optional<Unreleased> unreleased, Optional<Revision> fallback) {
     /**
-     * A pod template that is not written yet.
+     * A pod template that has not been written to the StatefulSet yet.
      *
-     * @param revision has the id of an instance that was created from it, if there is one
-     * @param objects the state of each object, compared with what it is after the release
+     * @param revision its revision; if an instance was created from the same template, the id is that instance's
+     *     revision
+     * @param objects how each object differs from its desired state after the release
      */
     public record Unreleased(Revision revision, List<ObjectState> objects) {
         public Unreleased {
             objects = List.copyOf(objects);
         }
 
-        /** Returns the pod template with these aspects, under the name by which the platform knows it, if it does. */
+        /**
+         * Returns the unreleased template with these aspects, using the platform's revision id if an instance has one.
+         */
         public static Unreleased of(Map<String, String> aspects, List<Member> members, List<ObjectState> objects) {
             String id = members.stream()
                     .flatMap(member -> member.instance().stream())
@@ -35,7 +40,7 @@ public record Revisions(Optional<Revision> target, Optional<Unreleased> unreleas
         }
     }
 
-    /** The pod template is what the spec asks for. */
+    /** Returns the revisions of an ensemble whose pod template already matches the spec. */
     public static Revisions released(Optional<Revision> target) {
         return new Revisions(target, Optional.empty(), Optional.empty());
     }

@@ -8,7 +8,7 @@ import java.util.Optional;
 /** What a ZooKeeper server reports about itself. A server that could not be read is {@link Unknown}, never a guess. */
 public sealed interface Server {
 
-    /** The role of a server in the ensemble at the moment. */
+    /** The server's current role in the ensemble. */
     enum Role {
         LEADER,
         FOLLOWER,
@@ -16,19 +16,18 @@ public sealed interface Server {
     }
 
     /**
-     * In the state {@code broadcast}: it takes requests.
+     * The server is in the {@code broadcast} state and accepts requests.
      *
-     * @param role as reported ({@code zk_server_state})
-     * @param zxid the last transaction that it has processed
-     * @param membership the committed membership that it uses
-     * @param syncedFollowers voters that follow it in sync; reported only by a leader, 0 otherwise
-     * @param syncedObservers observers that follow it in sync; reported only by a leader, 0 otherwise
-     * @param learners servers that are connected to it as learners, in sync or not; reported only by a leader, 0
-     *     otherwise
-     * @param load the size of its data, and its counters
-     * @param since the time since which it has served in this role
-     * @param version of the server's software, such as 3.9.5
-     * @param settings its configuration as it reports it, by the keys of zoo.cfg
+     * @param role the reported role ({@code zk_server_state})
+     * @param zxid the last transaction that the server has processed
+     * @param membership the committed membership that the server uses
+     * @param syncedFollowers the number of followers in sync; 0 unless the server is the leader
+     * @param syncedObservers the number of observers in sync; 0 unless the server is the leader
+     * @param learners the number of connected learners, in sync or not; 0 unless the server is the leader
+     * @param load the data size and the counters
+     * @param since when the server began to serve in this role
+     * @param version the ZooKeeper version, such as 3.9.5
+     * @param settings the configuration that the server reports, by zoo.cfg key
      */
     record Serving(
             Role role,
@@ -71,13 +70,11 @@ public sealed interface Server {
                     settings);
         }
 
-        /** Returns the same state with another membership. */
         public Serving with(Membership other) {
             return new Serving(
                     role, zxid, other, syncedFollowers, syncedObservers, learners, load, since, version, settings);
         }
 
-        /** Returns the same state with this load. */
         public Serving with(Load measured) {
             return new Serving(
                     role,
@@ -92,12 +89,12 @@ public sealed interface Server {
                     settings);
         }
 
-        /** The approximate size of its data in bytes. */
+        /** The approximate data size in bytes. */
         public long dataBytes() {
             return load.dataBytes();
         }
 
-        /** The version of the committed membership that it uses. */
+        /** The version of the server's committed membership. */
         public long configVersion() {
             return membership.version();
         }
@@ -118,7 +115,7 @@ public sealed interface Server {
         }
     }
 
-    /** It answers, and reports that it does not serve: leader election or sync in progress. */
+    /** The server answers, but reports that it does not serve: a leader election or a sync is in progress. */
     record NotServing(String detail) implements Server {
         @Override
         public boolean isNotServing() {
@@ -131,7 +128,7 @@ public sealed interface Server {
         }
     }
 
-    /** Known not to run: nothing listens at its address, or it has no instance. */
+    /** The server is known not to be running: nothing listens at its address, or it has no instance. */
     record Down(String detail) implements Server {
         @Override
         public boolean isDown() {
@@ -144,18 +141,21 @@ public sealed interface Server {
         }
     }
 
-    /** How the attempt to read a server failed, as far as a decision depends on it. */
+    /** How the attempt to read a server failed. Only failures that affect a decision are distinguished. */
     enum Failure {
-        /** It accepted the connection and closed it before it answered. */
+        /** The server accepted the connection, then closed it without answering. */
         TURNED_AWAY,
-        /** The connection was accepted, which the kernel also does for a stopped process, and no answer came in time. */
+        /**
+         * The connection was accepted, but no answer came in time. The kernel accepts connections even for a stopped
+         * process.
+         */
         NO_RESPONSE,
         /** The connection was neither accepted nor refused in time: packets are dropped, or the accept queue is full. */
         NO_CONNECTION,
         OTHER
     }
 
-    /** It could not be read: no answer in time, or an answer that is invalid. */
+    /** The server could not be read: its answer was late or invalid. */
     record Unknown(String detail, Failure failure) implements Server {
         public Unknown(String detail) {
             this(detail, Failure.OTHER);
@@ -177,10 +177,10 @@ public sealed interface Server {
         }
     }
 
-    /** The role or the state, to show to people. */
+    /** The role or the state, for display. */
     String describe();
 
-    /** What is known beside the state, to show to people; empty if it serves. */
+    /** Details about the state, for display; empty if the server serves. */
     String detail();
 
     /** Returns this state if the server serves. */
@@ -188,42 +188,37 @@ public sealed interface Server {
         return Optional.empty();
     }
 
-    /** Whether it is {@link Serving}. */
     default boolean isServing() {
         return serving().isPresent();
     }
 
-    /** Whether it serves in this role. */
     default boolean isServingAs(Role role) {
         return serving().filter(serving -> serving.role() == role).isPresent();
     }
 
-    /** Whether it is {@link NotServing}. */
     default boolean isNotServing() {
         return false;
     }
 
-    /** Whether it is {@link Down}. */
     default boolean isDown() {
         return false;
     }
 
-    /** Whether it is {@link Unknown}. */
     default boolean isUnknown() {
         return false;
     }
 
-    /** Whether it accepted the connection and closed it before it answered. */
+    /** Whether the server accepted the connection, then closed it without answering. */
     default boolean turnedAway() {
         return failedWith(Failure.TURNED_AWAY);
     }
 
-    /** Whether the connection or the answer did not come in time. */
+    /** Whether connecting or reading timed out. */
     default boolean timedOut() {
         return failedWith(Failure.NO_RESPONSE) || failedWith(Failure.NO_CONNECTION);
     }
 
-    /** Whether it is {@link Unknown} because of this failure. */
+    /** Whether the state is {@link Unknown} because of the given failure. */
     default boolean failedWith(Failure expected) {
         return false;
     }

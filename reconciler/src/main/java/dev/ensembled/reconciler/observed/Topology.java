@@ -9,11 +9,14 @@ import java.util.Set;
 /**
  * Where the servers of an ensemble can run.
  *
- * @param nodes those that the pod template selects and tolerates; empty if nodes cannot be read
- * @param reachable by member, the names of the nodes on which all its volumes can be used; only observed while a rebalancing could help
- * @param local by claim, the one node to which its volume is tied; only observed with {@code reachable}, and before a stop
- * @param lost by claim, the deleted node that had its volume; only observed while its pod cannot be scheduled, or a restore needs it
- * @param removed suitable nodes that were deleted lately, which counts as a drain
+ * @param nodes the nodes that the pod template selects and tolerates; empty if nodes cannot be read
+ * @param reachable for each member, the nodes that can mount all its volumes; observed only while a rebalancing could
+ *     help
+ * @param local for each PVC with a local volume, that volume's node; observed only together with {@code reachable}, and
+ *     before a stop
+ * @param lost for each PVC, the deleted node that held its volume; observed only while its pod is unschedulable, or for
+ *     a restore
+ * @param removed suitable nodes that were deleted recently, which counts as a drain
  */
 public record Topology(
         List<Node> nodes,
@@ -40,15 +43,15 @@ public record Topology(
     /**
      * One node.
      *
-     * @param schedulable whether it is ready, and is not cordoned
-     * @param drained when it was last seen being drained; empty if it was not
+     * @param schedulable whether the node is ready and not cordoned
+     * @param drained when the node was last seen draining; empty if never
      */
     public record Node(String name, Optional<String> zone, boolean schedulable, Optional<Instant> drained) {}
 
     /**
      * A node that no longer exists.
      *
-     * @param since when this daemon first missed it, which is never before its deletion
+     * @param since when this daemon first noticed that the node was gone, which is never before its deletion
      */
     public record LostNode(String name, Instant since) {}
 

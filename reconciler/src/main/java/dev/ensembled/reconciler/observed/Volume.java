@@ -4,18 +4,18 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A volume of a member, by its claim.
+ * A member's volume, identified by its PVC.
  *
- * @param claim the name of the claim
+ * @param claim the PVC's name
  * @param template the name of the claim template, such as data, which distinguishes the volumes of a member
- * @param member the id of its member
- * @param requestedBytes the size that the claim requests
- * @param capacityBytes the size of the volume, with the file system grown to it; 0 while it is not bound
- * @param needsRestartSince when its time to grow under a running server had passed; empty before, or if it needs no
- *     restart
- * @param failure why it does not grow, as the platform reports it; empty if it reports nothing
- * @param storageClass the name of its class; empty if that is not known
- * @param origin how its claim relates to the claim templates
+ * @param member the member's id
+ * @param requestedBytes the size that the PVC requests
+ * @param capacityBytes the volume's size after any file system resize; 0 while the PVC is not bound
+ * @param needsRestartSince when the wait for an online expansion timed out; empty before then, or if no restart is
+ *     needed
+ * @param failure the platform's reason why the expansion fails; empty if it reports none
+ * @param storageClass the name of the storage class; empty if unknown
+ * @param origin how the PVC relates to the claim templates
  */
 public record Volume(
         String claim,
@@ -28,17 +28,17 @@ public record Volume(
         String storageClass,
         Origin origin) {
 
-    /** How a claim relates to the claim templates that its member has now. */
+    /** How a PVC relates to the current claim templates. */
     public enum Origin {
-        /** The claim was created from the present templates. */
+        /** The PVC was created from the current templates. */
         PRESENT,
-        /** The claim was created from former templates, and is kept as it is. */
+        /** The PVC was created from previous templates, and is left unchanged. */
         FORMER,
-        /** The claim is deleted; Kubernetes keeps it for as long as a pod uses it. */
+        /** The PVC was deleted; Kubernetes keeps it for as long as a pod uses it. */
         DELETED
     }
 
-    /** Creates a volume of which the class does not matter. */
+    /** Creates a volume with an unknown storage class. */
     public Volume(
             String claim,
             String template,
@@ -50,7 +50,7 @@ public record Volume(
         this(claim, template, member, requestedBytes, capacityBytes, needsRestartSince, failure, "", Origin.PRESENT);
     }
 
-    /** Returns this volume of another origin. */
+    /** Returns a copy with a different origin. */
     public Volume from(Origin other) {
         return new Volume(
                 claim,
@@ -64,22 +64,25 @@ public record Volume(
                 other);
     }
 
-    /** Returns a volume of which only the sizes are known. */
+    /** Returns a volume for which only the sizes are known. */
     public static Volume of(String claim, String template, int member, long requestedBytes, long capacityBytes) {
         return new Volume(claim, template, member, requestedBytes, capacityBytes, Optional.empty(), "");
     }
 
-    /** Whether it holds only the transaction log. */
+    /** Whether the volume holds only the transaction log. */
     public boolean isOfLog() {
         return !template.equals("data");
     }
 
-    /** Whether its file system grows only when this instance is replaced by another one. */
+    /** Whether the given instance must be restarted for the file system to expand. */
     public boolean needsRestartOf(Instance instance) {
         return needsRestartSince.filter(instance.created()::isBefore).isPresent();
     }
 
-    /** Whether this instance was created after that time, which should have made the file system grow. */
+    /**
+     * Whether the file system has still not expanded, although the given instance was created after the restart became
+     * necessary.
+     */
     public boolean hasNotGrownWith(Instance instance) {
         return needsRestartSince.isPresent() && !needsRestartOf(instance);
     }
