@@ -6,9 +6,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The parts of a pod template that can be the reason of a restart, each with its digest in an annotation of the
- * template. By these digests a pod is compared later with the wanted template, and the reason of the restart is
- * reported.
+ * The parts of a pod template that can cause a restart. Each part's digest is stored in an annotation of the template.
+ * Comparing a pod's digests with those of the desired template shows why the pod must restart.
  */
 public final class Aspects {
     private static final String PREFIX = "ensembled.dev/aspect-";
@@ -34,12 +33,13 @@ public final class Aspects {
     }
 
     /**
-     * Returns the annotations of a whole template. Any part that no other aspect covers counts as template.
+     * Returns the aspect annotations for a whole template. The aspect "template" covers everything that no other aspect
+     * covers.
      *
-     * @param template without aspects
+     * @param template the pod template, without aspect annotations
      * @param configDigest the digest of the files that the template mounts
-     * @param flags of the JVM
-     * @param credentials distinguishes the super user's credentials from others
+     * @param flags the JVM flags
+     * @param credentials a fingerprint of the super user's credentials
      */
     static Map<String, String> annotations(JsonNode template, String configDigest, String flags, String credentials) {
         ObjectNode rest = template.deepCopy();

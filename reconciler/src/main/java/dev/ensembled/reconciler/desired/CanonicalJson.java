@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.TreeMap;
 
-/** JSON trees with sorted fields and without nulls, so that equal content has one text and one digest. */
+/** JSON trees with sorted fields and without nulls, so that equal content always has the same text and digest. */
 public final class CanonicalJson {
     static final ObjectMapper MAPPER = JsonMapper.builder()
             .defaultPropertyInclusion(
@@ -23,7 +23,7 @@ public final class CanonicalJson {
         return sorted(MAPPER.valueToTree(value));
     }
 
-    /** Returns a short content address. */
+    /** Returns a short digest of the value's canonical form. */
     public static String digest(Object value) {
         return Digest.of(tree(value).toString());
     }

@@ -9,36 +9,37 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What the servers of an ensemble need a certificate for. For each use, a person or cert-manager writes a Secret, and ensembled
- * writes another one, with a key store and a trust store in the form that ZooKeeper reads: the stores, which the pods mount.
+ * What the servers of an ensemble need a certificate for. Each use has two Secrets. The user or cert-manager writes the
+ * certificate to the first. ensembled converts it to a key store and a trust store in ZooKeeper's format, and writes
+ * those to the second, which the pods mount.
  */
 public enum CertificateUse {
     /** Connections between the servers. */
     QUORUM("quorum", "ssl.quorum."),
-    /** Connections of clients. */
+    /** Client connections. */
     CLIENT("client", "ssl.");
 
     /** The server's key and certificate: ZooKeeper reads them from one file. */
     public static final String KEY_STORE = "keystore.pem";
 
-    /** The authorities whose certificates a server accepts. */
+    /** The CAs that a server trusts. */
     public static final String TRUST_STORE = "truststore.jks";
 
-    /** Where the container has the Secrets, in a directory for each use. */
+    /** The mount point of the Secrets, with a subdirectory for each use. */
     private static final String SECRETS = "/ensembled-tls";
 
-    /** Where the server reads the stores; a volume in memory, since they contain private keys. */
+    /** Where the server reads the stores. This is an in-memory volume, because the stores contain private keys. */
     static final String STORES = "/ensembled-stores";
 
     private final String text;
-    private final String settings;
+    private final String settingPrefix;
 
-    CertificateUse(String text, String settings) {
+    CertificateUse(String text, String settingPrefix) {
         this.text = text;
-        this.settings = settings;
+        this.settingPrefix = settingPrefix;
     }
 
-    /** Returns the uses of servers of a revision with these aspects. */
+    /** Returns the certificate uses of a revision with these aspects. */
     public static Set<CertificateUse> of(Map<String, String> aspects) {
         return Arrays.stream(values())
                 .filter(use -> aspects.containsKey(use.aspect()))
@@ -51,14 +52,14 @@ public enum CertificateUse {
         return text;
     }
 
-    /** The aspect of a revision that distinguishes how its servers use TLS for this. */
+    /** The name of the aspect that records the TLS configuration for this use. */
     public String aspect() {
         return text + "-tls";
     }
 
-    /** Returns a key of zoo.cfg for this use. */
+    /** Returns the zoo.cfg key of a TLS setting for this use. */
     String setting(String name) {
-        return settings + name;
+        return settingPrefix + name;
     }
 
     /** The directory of the stores in the server's container, to which {@code start-tls.sh} copies them from the Secret. */
@@ -70,7 +71,7 @@ public enum CertificateUse {
         return "ensembled-" + text + "-tls";
     }
 
-    /** Returns a pod template whose server has the stores, too. */
+    /** Returns a copy of the pod template that mounts the stores in the server's container. */
     ObjectNode mountedIn(ObjectNode template, ObjectNames names) {
         PodTemplateSpec mount = new PodTemplateSpecBuilder()
                 .withNewSpec()

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The claim templates of a StatefulSet: for the data, and for the transaction log if it has volumes of its own. They cannot be
- * changed, so a template that exists stays as it is until the StatefulSet is recreated.
+ * The claim templates of a StatefulSet: one for the data, and optionally one for the transaction log. Claim templates
+ * are immutable, so an existing template is kept until the StatefulSet is recreated.
  */
 record ClaimTemplates(ObjectNames names, StorageSpec storage, Shape shape) {
 
@@ -20,14 +20,14 @@ record ClaimTemplates(ObjectNames names, StorageSpec storage, Shape shape) {
         return shape.log() == LogVolume.SHARED ? List.of(data) : List.of(data, claim(names.logClaim(), true));
     }
 
-    private PersistentVolumeClaim claim(String name, boolean ofLog) {
-        ClaimTemplate present = shape.claims().get(name);
-        return present == null
-                ? claim(name, storage.size(ofLog), storage.storageClassName(ofLog), names.claimLabels())
-                : claim(name, Long.toString(present.bytes()), present.storageClass(), present.labels());
+    private PersistentVolumeClaim claim(String name, boolean forLog) {
+        ClaimTemplate existing = shape.claims().get(name);
+        return existing == null
+                ? claim(name, storage.size(forLog), storage.storageClassName(forLog), names.claimLabels())
+                : claim(name, Long.toString(existing.bytes()), existing.storageClass(), existing.labels());
     }
 
-    /** Without annotations, which are set on the claims themselves, where they can change. */
+    /** Omits annotations. They are set on the PVCs themselves, where they can be changed. */
     private static PersistentVolumeClaim claim(
             String name, String size, String storageClass, Map<String, String> labels) {
         return new PersistentVolumeClaimBuilder()

@@ -10,12 +10,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The connection strings of an ensemble on Kubernetes. Applications may restart when they change, and some clients fail if one name does
- * not resolve. So the strings follow what the servers offer, and not a change that still waits:
+ * The connection strings of an ensemble on Kubernetes. Applications may restart when the strings change, and some
+ * clients fail if a single name does not resolve. The strings therefore follow what the servers offer now, and ignore
+ * pending changes:
  *
  * <ul>
- *   <li>A server is listed when it has joined, and until the spec drops it, also while it is down or joins again.
- *   <li>The TLS port is listed when all servers have it, and until the spec drops it.
+ *   <li>A server is listed from when it joins until the spec drops it, even while it is down or rejoining.
+ *   <li>The TLS port is listed from when all servers have it until the spec drops it.
  *   <li>The plaintext port is listed while it is open.
  * </ul>
  */
@@ -23,9 +24,9 @@ public final class Connections {
     private Connections() {}
 
     /**
-     * Returns the strings; empty while no server serves.
+     * Returns the connection strings; empty while no server serves.
      *
-     * @param before the strings that were reported last; null if there are none
+     * @param before the last reported strings; null if there are none
      */
     public static Optional<Connection> of(Desired desired, List<Member> members, Connection before) {
         Connection last = before == null ? new Connection(null, null, null, null) : before;
@@ -52,15 +53,15 @@ public final class Connections {
                 .orElse(null);
 
         if (secure == null && plain == null) {
-            // A spec that drops the only port is refused, so the servers keep it.
+            // A spec that drops the only port is rejected, so the servers keep that port.
             return new Connection(null, null, last.tlsService(), last.tlsServers());
         }
-        // The Service gets a new port at once, and the servers only with their restart.
-        Integer ofServers = secure == null ? null : openTlsPort(members).orElse(secure);
-        return new Connection(at(service, plain), at(servers, plain), at(service, secure), at(servers, ofServers));
+        // The Service gets a new port immediately, but the servers only when they restart.
+        Integer serverTlsPort = secure == null ? null : openTlsPort(members).orElse(secure);
+        return new Connection(connectString(service, plain), connectString(servers, plain), connectString(service, secure), connectString(servers, serverTlsPort));
     }
 
-    /** The TLS port that the leader reports, which is the last one to restart. */
+    /** Returns the TLS port that the leader reports. The leader is the last server to restart. */
     private static Optional<Integer> openTlsPort(List<Member> members) {
         return members.stream()
                 .filter(Member::leads)
@@ -77,7 +78,7 @@ public final class Connections {
                 .isPresent());
     }
 
-    private static String at(List<String> hosts, Integer port) {
+    private static String connectString(List<String> hosts, Integer port) {
         return port == null
                 ? null
                 : hosts.stream().map(host -> host + ":" + port).collect(Collectors.joining(","));

@@ -16,10 +16,10 @@ import java.util.stream.IntStream;
 /**
  * What should exist for one ensemble, independent of the platform that creates files or objects for it.
  *
- * @param generation of the accepted spec; the status repeats it
- * @param members the member slots of the ensemble by id; the first {@code spec.voters()} vote, the others observe
- * @param requests what people asked for in addition to the spec
- * @param labels of the resource
+ * @param generation the generation of the accepted spec, which the status echoes
+ * @param members the member slots by id; the first {@code spec.voters()} are voters, the rest are observers
+ * @param requests what users have requested in addition to the spec
+ * @param labels the labels of the ZooKeeperEnsemble
  */
 public record Desired(
         EnsembleId id,
@@ -39,23 +39,23 @@ public record Desired(
     /** One member slot of the ensemble. */
     public record MemberSlot(int id, boolean voter) {}
 
-    /** Returns the member slots that a spec asks for, without requests. */
+    /** Returns the desired state for a spec, without requests. */
     public static Desired of(EnsembleId id, EnsembleSpec spec, long generation) {
         return of(id, spec, generation, Requests.NONE);
     }
 
-    /** Returns the member slots that the spec of a stored ensemble asks for. */
+    /** Returns the desired state of a stored ensemble. */
     public static Desired of(StoredEnsemble stored) {
         return of(stored.id(), stored.spec(), stored.generation(), stored.requests())
                 .with(stored.labels());
     }
 
-    /** Returns the same with the labels of a resource. */
+    /** Returns a copy with the given resource labels. */
     public Desired with(Map<String, String> others) {
         return new Desired(id, spec, generation, members, requests, others);
     }
 
-    /** Returns the member slots that a spec asks for. */
+    /** Returns the desired state for a spec and its requests. */
     public static Desired of(EnsembleId id, EnsembleSpec spec, long generation, Requests requests) {
         int first = firstId(spec);
         List<MemberSlot> members = IntStream.range(0, spec.servers())
@@ -64,7 +64,7 @@ public record Desired(
         return new Desired(id, spec, generation, members, requests, Map.of());
     }
 
-    /** Returns the same with other member slots than the spec asks for. */
+    /** Returns a copy with the given member slots instead of the spec's. */
     public Desired with(List<MemberSlot> others) {
         return new Desired(id, spec, generation, others, requests, labels);
     }
@@ -74,7 +74,7 @@ public record Desired(
         return member >= firstId() && member < firstId() + members.size();
     }
 
-    /** The id of the first member; 1 unless the former owner of an adopted ensemble used another one. */
+    /** The id of the first member: 1, unless an adopted ensemble was numbered differently. */
     public int firstId() {
         return firstId(spec);
     }
@@ -83,12 +83,12 @@ public record Desired(
         return spec.adopt() == null ? 1 : spec.adopt().firstId();
     }
 
-    /** Returns how many replicas there are if this member has the last one. */
+    /** Returns the replica count at which the given member is the last one. */
     public int replicasUpTo(int member) {
         return member - firstId() + 1;
     }
 
-    /** Returns the membership that the spec asks for; without a version, because it is not committed. */
+    /** Returns the membership that the spec asks for. It has no version, because it is not committed. */
     public Membership membership() {
         return new Membership(0, ids(true), ids(false), groups(), weights());
     }

@@ -5,15 +5,15 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** Short content addresses: equal content has an equal name. */
+/** Short digests for content-addressed names. */
 public final class Digest {
     private static final int HEX_DIGITS = 10;
 
     private Digest() {}
 
     /**
-     * Returns the first ten hexadecimal digits of the SHA-256 of the parts, each ended by a NUL so that boundaries
-     * count.
+     * Returns the first ten hex digits of the SHA-256 of the parts. Each part is terminated by a NUL, so that
+     * boundaries matter.
      */
     public static String of(String... parts) {
         try {

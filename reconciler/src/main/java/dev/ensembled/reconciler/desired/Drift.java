@@ -11,17 +11,16 @@ import java.util.Set;
 
 /**
  * Finds where a live object differs from the desired object. Only desired fields are compared: fields that the API
- * server or other controllers add belong to them, as in server-side apply. This comparison alone shows that an ensemble
- * has no drift, without a dry run on the API server.
+ * server or other controllers add belong to them, as in server-side apply. This comparison is enough to show that an
+ * ensemble has no drift, without a dry run on the API server.
  *
- * <p>Equal are: quantities of the same amount; numbers of the same value; an absent field and an empty desired value
- * ({@code ""}, 0, an empty list or object, and false where the API does not distinguish it from absent). Lists are
- * compared by the key that Kubernetes merges them by where there is one, and in order otherwise. Selectors are compared
- * as a whole, because an additional key changes what they select.
+ * <p>Quantities and numbers are compared by value. An absent field equals an empty desired value: {@code ""}, 0, an
+ * empty list or object, or false where the API omits it. Lists are compared by their Kubernetes merge key if they have
+ * one, and otherwise in order. Selectors are compared as a whole, because an additional key changes what they select.
  */
 public final class Drift {
-    private static final Map<String, String> KEYS_OF_OTHERS = Map.of("volumeClaimTemplates", "name");
-    private static final Set<String> WHOLE = Set.of("selector", "matchLabels", "nodeSelector");
+    private static final Map<String, String> EXTRA_LIST_KEYS = Map.of("volumeClaimTemplates", "name");
+    private static final Set<String> COMPARED_AS_WHOLE = Set.of("selector", "matchLabels", "nodeSelector");
     private static final Set<String> ABSENT_WHEN_FALSE =
             Set.of("readOnly", "stdin", "stdinOnce", "tty", "hostNetwork", "hostPID", "hostIPC");
     private static final Set<String> QUANTITIES = Set.of("requests", "limits");
@@ -41,28 +40,28 @@ public final class Drift {
             steps = List.copyOf(steps);
         }
 
-        /** One step down: to a field, or to the element of a list whose key has this value. */
+        /** One path segment: a field, and optionally the list element with the given key. */
         public record Step(String field, Optional<String> element) {}
     }
 
     /** Compares all fields of the desired object, which has no status, with the live object. */
     public static List<Difference> between(JsonNode desired, JsonNode live) {
         Drift drift = new Drift();
-        drift.fields("", List.of(), desired, live, false);
+        drift.compareFields("", List.of(), desired, live, false);
         return List.copyOf(drift.differences);
     }
 
-    private void fields(String path, List<Difference.Step> steps, JsonNode desired, JsonNode live, boolean whole) {
+    private void compareFields(String path, List<Difference.Step> steps, JsonNode desired, JsonNode live, boolean whole) {
         desired.properties().forEach(field -> {
             String name = field.getKey();
-            List<Difference.Step> below = append(steps, new Difference.Step(name, Optional.empty()));
-            compare(path.isEmpty() ? name : path + "." + name, below, field.getValue(), live.path(name));
+            List<Difference.Step> childSteps = append(steps, new Difference.Step(name, Optional.empty()));
+            compare(path.isEmpty() ? name : path + "." + name, childSteps, field.getValue(), live.path(name));
         });
         if (whole) {
             live.fieldNames().forEachRemaining(name -> {
                 if (!desired.has(name)) {
-                    List<Difference.Step> below = append(steps, new Difference.Step(name, Optional.empty()));
-                    differences.add(new Difference(path + "." + name, below));
+                    List<Difference.Step> childSteps = append(steps, new Difference.Step(name, Optional.empty()));
+                    differences.add(new Difference(path + "." + name, childSteps));
                 }
             });
         }
@@ -75,15 +74,15 @@ public final class Drift {
                 differences.add(new Difference(path, steps));
             }
         } else if (desired.isObject() && live.isObject()) {
-            fields(path, steps, desired, live, WHOLE.contains(name));
+            compareFields(path, steps, desired, live, COMPARED_AS_WHOLE.contains(name));
         } else if (desired.isArray() && live.isArray()) {
-            elements(path, steps, desired, live);
+            compareLists(path, steps, desired, live);
         } else if (!same(steps, desired, live)) {
             differences.add(new Difference(path, steps));
         }
     }
 
-    private void elements(String path, List<Difference.Step> steps, JsonNode desired, JsonNode live) {
+    private void compareLists(String path, List<Difference.Step> steps, JsonNode desired, JsonNode live) {
         Optional<String> key = key(steps, desired);
         if (key.isPresent()) {
             for (JsonNode element : desired) {
@@ -102,18 +101,18 @@ public final class Drift {
     private void compareElement(String path, List<Difference.Step> steps, String id, JsonNode desired, JsonNode live) {
         String element = path + "[" + id + "]";
         Difference.Step last = steps.get(steps.size() - 1);
-        List<Difference.Step> below =
+        List<Difference.Step> childSteps =
                 append(steps.subList(0, steps.size() - 1), new Difference.Step(last.field(), Optional.of(id)));
         if (live.isMissingNode()) {
-            differences.add(new Difference(element, below));
+            differences.add(new Difference(element, childSteps));
         } else {
-            fields(element, below, desired, live, false);
+            compareFields(element, childSteps, desired, live, false);
         }
     }
 
     private void compareInOrder(String path, List<Difference.Step> steps, JsonNode desired, JsonNode live) {
         if (desired.isObject() && live.isObject()) {
-            fields(path, steps, desired, live, false);
+            compareFields(path, steps, desired, live, false);
         } else if (!same(steps, desired, live)) {
             differences.add(new Difference(path, steps));
         }
@@ -121,8 +120,8 @@ public final class Drift {
 
     private static Optional<String> key(List<Difference.Step> steps, JsonNode list) {
         String name = steps.get(steps.size() - 1).field();
-        boolean ofService = name.equals("ports") && list.path(0).has("port");
-        String key = ofService ? "port" : TemplateMerge.key(name).orElseGet(() -> KEYS_OF_OTHERS.get(name));
+        boolean isServicePorts = name.equals("ports") && list.path(0).has("port");
+        String key = isServicePorts ? "port" : TemplateMerge.key(name).orElseGet(() -> EXTRA_LIST_KEYS.get(name));
         if (key == null) {
             return Optional.empty();
         }
@@ -175,7 +174,7 @@ public final class Drift {
                             .compareTo(Quantity.getAmountInBytes(Quantity.parse(live)))
                     == 0;
         } catch (IllegalArgumentException e) {
-            // Not a quantity: then only the same text is equal.
+            // Not a quantity, so compare the text.
             return desired.equals(live);
         }
     }

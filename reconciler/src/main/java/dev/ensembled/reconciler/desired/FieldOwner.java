@@ -19,16 +19,16 @@ public final class FieldOwner {
     private FieldOwner() {}
 
     /**
-     * Returns the field manager, other than ourselves, that owns the field and wrote last; empty if there is none, for
+     * Returns the other field manager that owns the field and wrote most recently. Returns empty if there is none, for
      * example after a field was removed.
      */
-    public static Optional<String> of(Difference difference, JsonNode live, String ourselves) {
+    public static Optional<String> of(Difference difference, JsonNode live, String ourManager) {
         String newest = "";
         Optional<String> owner = Optional.empty();
         for (JsonNode entry : live.path("metadata").path("managedFields")) {
             String manager = entry.path("manager").asText();
             String time = entry.path("time").asText();
-            if (!manager.equals(ourselves)
+            if (!manager.equals(ourManager)
                     && !entry.path("subresource").asText().equals("status")
                     && time.compareTo(newest) >= 0
                     && owns(entry.path("fieldsV1"), difference)) {
@@ -40,26 +40,27 @@ public final class FieldOwner {
     }
 
     /**
-     * Whether we alone own the field. If it still differs from what we applied, then admission changed it on the way:
-     * the API server attributes the change of a webhook to the client that sent the request.
+     * Whether we are the field's only owner. If the field still differs from what we applied, an admission webhook
+     * changed it: the API server attributes a webhook's change to the client that sent the request.
      */
-    public static boolean isOnly(String ourselves, Difference difference, JsonNode live) {
-        return of(difference, live, ourselves).isEmpty()
+    public static boolean isOnly(String ourManager, Difference difference, JsonNode live) {
+        return of(difference, live, ourManager).isEmpty()
                 && entries(live).anyMatch(entry -> owns(entry.path("fieldsV1"), difference));
     }
 
     /**
-     * Whether a field still has the value with which a controller, and admission, created the object. The creator of an
-     * object owns, by an update, a field that can never change. Neither the manager's name nor the time of an entry
-     * identifies the creator: distributions give the controller other names, and it may have written again.
+     * Whether a field still has the value that it got when a controller created the object, including changes by
+     * admission. The creator is identified as the manager that owns an immutable field through an Update operation. The
+     * manager's name and the entry's time cannot identify it: distributions rename the controller, and it may have
+     * written again since.
      *
-     * @param unchangeable a field that every object of this kind is created with, and that no request can change
+     * @param immutableField a field that every object of this kind is created with, and that no request can change
      */
-    public static boolean isCreators(Difference difference, Difference unchangeable, JsonNode live) {
+    public static boolean isCreators(Difference difference, Difference immutableField, JsonNode live) {
         return entries(live)
                 .filter(entry -> entry.path("operation").asText().equals("Update"))
                 .filter(entry -> entry.path("subresource").asText().isEmpty())
-                .filter(entry -> owns(entry.path("fieldsV1"), unchangeable))
+                .filter(entry -> owns(entry.path("fieldsV1"), immutableField))
                 .anyMatch(entry -> owns(entry.path("fieldsV1"), difference));
     }
 
@@ -94,7 +95,7 @@ public final class FieldOwner {
         return part;
     }
 
-    /** An element of a list is named by its value ({@code v:}), or by those of its fields that are its key ({@code k:}). */
+    /** A list element is identified by its value ({@code v:}) or by its key fields ({@code k:}). */
     private static Optional<JsonNode> partOfElement(JsonNode element, String name, JsonNode fields) {
         if (!name.startsWith("k:")) {
             return Optional.of(element).filter(value -> name.equals("v:" + value));
@@ -111,17 +112,17 @@ public final class FieldOwner {
     }
 
     private static boolean owns(JsonNode fields, Difference difference) {
-        JsonNode at = fields;
+        JsonNode node = fields;
         for (Difference.Step step : difference.steps()) {
-            at = at.path("f:" + step.field());
+            node = node.path("f:" + step.field());
             if (step.element().isPresent()) {
-                at = element(at, step.element().get());
+                node = element(node, step.element().get());
             }
-            if (at.isMissingNode()) {
+            if (node.isMissingNode()) {
                 return false;
             }
             // An atomic value is owned as a whole: it has no entries below it.
-            if (at.isEmpty()) {
+            if (node.isEmpty()) {
                 return true;
             }
         }
@@ -130,14 +131,14 @@ public final class FieldOwner {
 
     private static JsonNode element(JsonNode list, String id) {
         for (Map.Entry<String, JsonNode> entry : list.properties()) {
-            if (entry.getKey().startsWith("k:") && names(entry.getKey().substring(2), id)) {
+            if (entry.getKey().startsWith("k:") && keyContains(entry.getKey().substring(2), id)) {
                 return entry.getValue();
             }
         }
         return MissingNode.getInstance();
     }
 
-    private static boolean names(String key, String id) {
+    private static boolean keyContains(String key, String id) {
         return key(key).valueStream().anyMatch(value -> value.asText().equals(id));
     }
 
@@ -145,7 +146,7 @@ public final class FieldOwner {
         try {
             return CanonicalJson.MAPPER.readTree(text);
         } catch (JsonProcessingException e) {
-            // A form of key that this version does not support: then its owner is not known.
+            // This version does not support the key's format, so the owner is unknown.
             return MissingNode.getInstance();
         }
     }

@@ -7,13 +7,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The labels of a resource that its objects get, too, such as those of a team or a cost center. By other labels, tools find what belongs
- * to them: Argo CD, Flux, kapp or the addon manager would prune an object that has such a label and is not in their sources. A label that publishes
- * a Service is not inherited either: it belongs in {@code spec.service}, where the exposure policy applies.
+ * The labels that an ensemble's objects inherit from its resource, such as a team or a cost center.
+ *
+ * <p>Ownership labels of tools are not inherited: Argo CD, Flux, kapp or the addon manager would prune an object that
+ * has their label but is not in their sources. Neither are labels that expose a Service. Those belong in {@code
+ * spec.service}, where the exposure policy applies.
  */
 final class InheritedLabels {
-    /** Labels below these domains have a meaning for a tool. */
-    private static final Set<String> OF_TOOLS = Set.of(
+    /** Labels in these domains and their subdomains are reserved for tools. */
+    private static final Set<String> TOOL_DOMAINS = Set.of(
             "kubernetes.io",
             "k8s.io",
             "argoproj.io",
@@ -31,15 +33,15 @@ final class InheritedLabels {
     static SortedMap<String, String> of(Map<String, String> labels) {
         SortedMap<String, String> inherited = new TreeMap<>();
         labels.forEach((key, value) -> {
-            if (key.equals(PART_OF) || !(isOfTool(key) || ServiceRule.isExposing(key))) {
+            if (key.equals(PART_OF) || !(isToolLabel(key) || ServiceRule.isExposing(key))) {
                 inherited.put(key, value);
             }
         });
         return inherited;
     }
 
-    private static boolean isOfTool(String key) {
+    private static boolean isToolLabel(String key) {
         String domain = "." + key.substring(0, Math.max(0, key.indexOf('/')));
-        return OF_TOOLS.stream().anyMatch(tool -> domain.endsWith("." + tool));
+        return TOOL_DOMAINS.stream().anyMatch(tool -> domain.endsWith("." + tool));
     }
 }

@@ -5,21 +5,21 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Where servers that start now have their transaction log.
+ * Where newly started servers keep their transaction log.
  *
- * <p>It gets its own volume in one roll, and leaves it in two: in the first one, each server moves its log to the volume of the snapshots, and in the
- * second one it lets go of its own volume. Only then can the StatefulSet do without the claim template, since a server that
- * restarts for another reason would not find its log.
+ * <p>Moving the log to its own volume takes one rolling restart, and moving it back takes two. In the first, each
+ * server moves its log to the data volume; in the second, it unmounts the log volume. Only then can the StatefulSet
+ * drop the claim template. Otherwise a server that restarted for an unrelated reason would not find its log.
  */
 public enum LogVolume {
-    /** On the volume of the snapshots. */
+    /** On the data volume. */
     SHARED,
     /** On its own volume. */
     OWN,
-    /** On the volume of the snapshots, to which {@code start.sh} moves it from its own volume. */
+    /** On the data volume, with the log volume still mounted so that {@code start.sh} can move the log off it. */
     LEAVING;
 
-    /** The aspect of a revision whose servers have left the volume of the log, and still mount it. */
+    /** The aspect of a revision whose servers still mount the log volume but no longer write to it. */
     private static final String ASPECT = "log-volume";
 
     /** Returns the layout that the spec asks for. */
@@ -27,7 +27,10 @@ public enum LogVolume {
         return desired.spec().storage().log() == null ? SHARED : OWN;
     }
 
-    /** Returns the layout that leads to this one in a StatefulSet with or without the claim template for the log. */
+    /**
+     * Returns the layout to use now on the way to this one, given whether the StatefulSet has a claim template for the
+     * log.
+     */
     public LogVolume now(boolean hasClaimTemplate) {
         if (!hasClaimTemplate) {
             return SHARED;
@@ -50,14 +53,14 @@ public enum LogVolume {
         }
     }
 
-    /** Returns the aspects of a revision whose servers leave the volume of the log. */
+    /** Returns the given aspects plus the one that marks {@link #LEAVING}. */
     public static Map<String, String> leaving(Map<String, String> aspects) {
         Map<String, String> leaving = new TreeMap<>(aspects);
         leaving.put(ASPECT, LEAVING.name());
         return leaving;
     }
 
-    /** Whether a server of a revision with these aspects has left the volume of the log. */
+    /** Whether the servers of a revision with these aspects have moved their log off the log volume. */
     public static boolean hasLeft(Map<String, String> aspects) {
         return aspects.containsKey(ASPECT);
     }

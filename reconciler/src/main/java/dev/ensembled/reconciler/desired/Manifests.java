@@ -30,11 +30,11 @@ import java.util.stream.Stream;
  * The Kubernetes objects of an ensemble, in the order in which they are applied: the StatefulSet last, because its pods
  * need the others.
  *
- * <p>No object has an owner reference to the ZooKeeperEnsemble: if that resource is deleted by mistake, or with its
- * definition, garbage collection must not delete the ensemble.
+ * <p>No object has an owner reference to the ZooKeeperEnsemble. If that resource or the CRD is deleted by mistake,
+ * garbage collection must not delete the ensemble.
  *
- * <p>There is one StatefulSet, not one per zone: a member's id, DNS name and PVCs follow from its ordinal, and a scale-down would
- * have to choose a zone. Topology constraints spread the pods instead.
+ * <p>There is one StatefulSet, not one per zone: a member's id, DNS name and PVCs follow from its ordinal, and a
+ * scale-down would have to choose a zone. Topology constraints spread the pods instead.
  */
 public record Manifests(List<HasMetadata> objects) {
     /**
@@ -55,9 +55,9 @@ public record Manifests(List<HasMetadata> objects) {
     }
 
     /**
-     * Returns the objects that should exist when the whole spec has been carried out.
+     * Returns the objects that should exist once the spec is fully rolled out.
      *
-     * @throws IllegalArgumentException if the spec contains a value that validation refuses, such as a heap that is not
+     * @throws IllegalArgumentException if the spec contains a value that validation rejects, such as a heap that is not
      *     a quantity
      */
     public static Manifests of(Desired desired) {
@@ -67,13 +67,13 @@ public record Manifests(List<HasMetadata> objects) {
     /** Returns the objects that should exist now, with the ensemble in this shape. */
     public static Manifests of(Desired desired, Shape shape) {
         return new Manifests(
-                trees(desired, shape).stream().map(Manifests::bound).toList());
+                trees(desired, shape).stream().map(Manifests::toModel).toList());
     }
 
     /**
-     * Returns the same objects as sorted trees. The model of pods, which takes long to load, is not needed for them.
+     * Returns the same objects as sorted JSON trees. This avoids the fabric8 pod model, which is slow to load.
      *
-     * @throws IllegalArgumentException as {@link #of(Desired)} does, but not for a pod template that its model refuses
+     * @throws IllegalArgumentException like {@link #of(Desired)}, except for a pod template that only the model rejects
      */
     public static List<JsonNode> trees(Desired desired) {
         return trees(desired, Shape.of(desired));
@@ -92,13 +92,14 @@ public record Manifests(List<HasMetadata> objects) {
                 .ifPresent(policy -> objects.add(tree(policy)));
         objects.add(tree(volumeSizes(names, desired.spec().storage())));
         objects.add(statefulSet(names, desired, files, shape));
-        return objects.stream().map(Manifests::sealed).toList();
+        return objects.stream().map(Manifests::withDigest).toList();
     }
 
     /**
-     * Returns these objects with the released pod template in place of the wanted one, and with what that template needs.
+     * Returns these objects with the released pod template instead of the desired one, plus the ConfigMaps that it
+     * needs.
      *
-     * @param password of the super user; empty if there is none
+     * @param password the super user's password; empty if there is none
      */
     public Manifests holding(ObjectNames names, ReleasedTemplate released, Optional<String> password) {
         List<ObjectNode> held = new ArrayList<>();
@@ -118,7 +119,7 @@ public record Manifests(List<HasMetadata> objects) {
         held.add(set);
         return new Manifests(Stream.concat(
                         objects.stream().filter(object -> !(object instanceof StatefulSet)),
-                        held.stream().map(Manifests::sealed).map(Manifests::bound))
+                        held.stream().map(Manifests::withDigest).map(Manifests::toModel))
                 .toList());
     }
 
@@ -169,7 +170,7 @@ public record Manifests(List<HasMetadata> objects) {
                 .build();
     }
 
-    /** The default type is left out, so that an adopted Service keeps the type that its former owner set. */
+    /** Omits the default type, so that an adopted Service keeps the type that its previous owner set. */
     private static Service clientService(ObjectNames names, ServiceSpec service, ServerTls tls) {
         return new ServiceBuilder()
                 .withMetadata(metadata(names, names.clientService(), "clients"))
@@ -191,8 +192,8 @@ public record Manifests(List<HasMetadata> objects) {
     }
 
     /**
-     * Members that are not ready count as unavailable: during the bootstrap, or while a member syncs, the drain of a
-     * node must not evict another one. That is the default of Kubernetes, set explicitly.
+     * Members that are not ready count as unavailable, so that a node drain evicts no further member during the
+     * bootstrap or while a member syncs. This is the Kubernetes default, set explicitly.
      */
     private static PodDisruptionBudget budget(ObjectNames names, Desired desired, Shape shape) {
         int unavailable = Math.min(desired.spec().budget().maxUnavailable(), shape.tolerated());
@@ -210,16 +211,14 @@ public record Manifests(List<HasMetadata> objects) {
     }
 
     /**
-     * Whether a budget requires that some pods are ready. Kubernetes refuses for ever to evict a pod that is not ready from a budget
-     * that requires none, unless the budget says otherwise: the only server of an ensemble could not be restarted.
+     * Whether a PDB requires any pod to be ready. If it requires none, Kubernetes by default never evicts an unready
+     * pod, so the only server of an ensemble could not be restarted.
      */
     public static boolean requiresAnyReady(int maxUnavailable, int places) {
         return places > maxUnavailable;
     }
 
-    /**
-     * Parallel and OnDelete leave all ordering to ensembled; claims are retained whatever happens to the StatefulSet.
-     */
+    /** Parallel and OnDelete leave all ordering to ensembled. PVCs are retained whatever happens to the StatefulSet. */
     private static ObjectNode statefulSet(ObjectNames names, Desired desired, ServerFiles files, Shape shape) {
         ObjectNode tree = tree(new StatefulSetBuilder()
                 .withMetadata(metadata(names, names.statefulSet(), "server"))
@@ -253,7 +252,7 @@ public record Manifests(List<HasMetadata> objects) {
                 .toList();
     }
 
-    /** By its number, since the pods of an ensemble that is being adopted may give it another name. */
+    /** Targets the port by number, because the pods of an ensemble that is being adopted may name it differently. */
     private static ServicePort port(String name, int number) {
         return port(name, number, new IntOrString(number));
     }
@@ -280,14 +279,14 @@ public record Manifests(List<HasMetadata> objects) {
         return (ObjectNode) CanonicalJson.tree(object);
     }
 
-    /** Annotates a sorted object with the digest of all else that it contains. */
-    private static JsonNode sealed(ObjectNode object) {
+    /** Annotates a sorted object with the digest of its content. */
+    private static JsonNode withDigest(ObjectNode object) {
         String digest = Digest.of(object.toString());
         object.withObject("/metadata/annotations").put(APPLIED, digest);
         return CanonicalJson.sorted(object);
     }
 
-    private static HasMetadata bound(JsonNode object) {
+    private static HasMetadata toModel(JsonNode object) {
         Class<? extends HasMetadata> type = MODELS.get(object.path("kind").asText());
         try {
             return CanonicalJson.MAPPER.treeToValue(object, type);

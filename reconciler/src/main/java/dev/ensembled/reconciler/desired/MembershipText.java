@@ -40,15 +40,15 @@ public final class MembershipText {
         return line(id, membership.voters().contains(id), membership.tlsOnly().contains(id) ? open.closed() : open);
     }
 
-    private static String line(int id, boolean voter, Endpoint at) {
+    private static String line(int id, boolean voter, Endpoint address) {
         return "server.%d=%s:%d:%d:%s;%s:%d"
                 .formatted(
                         id,
-                        at.host(),
-                        at.quorumPort(),
-                        at.electionPort(),
+                        address.host(),
+                        address.quorumPort(),
+                        address.electionPort(),
                         voter ? "participant" : "observer",
-                        at.clientBind(),
-                        at.clientPort());
+                        address.clientBind(),
+                        address.clientPort());
     }
 }

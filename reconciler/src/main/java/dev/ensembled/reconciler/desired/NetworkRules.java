@@ -20,8 +20,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The NetworkPolicy of an ensemble. The servers accept each other at all ports, the pod that backs them up, and the daemon, whose client and HTTP
- * connections a rollout needs; clients and Prometheus only at their ports. Probes come from the node of the pod, which a policy never blocks.
+ * The NetworkPolicy of an ensemble. All ports are open to the other servers, the backup pod and the daemon, which needs
+ * client and HTTP connections for a rollout. Clients and Prometheus can reach only their own ports. Probes come from
+ * the pod's node, which a policy never blocks.
  */
 record NetworkRules(Desired desired, ServerTls tls) {
     /** The labels of the daemon's pods in its manifests ({@code k8s/base}), in whatever namespace it runs. */
@@ -42,15 +43,15 @@ record NetworkRules(Desired desired, ServerTls tls) {
 
     private List<NetworkPolicyIngressRule> ingress(ObjectNames names, NetworkPolicySpec rules) {
         List<NetworkPolicyIngressRule> ingress = new ArrayList<>();
-        List<NetworkPolicyPeer> anywhere = new ArrayList<>(List.of(
+        List<NetworkPolicyPeer> trustedPeers = new ArrayList<>(List.of(
                 podsWith(names.podSelector()),
                 new NetworkPolicyPeerBuilder(podsWith(DAEMON))
                         .withNamespaceSelector(new LabelSelector())
                         .build()));
         if (desired.spec().backup() != null) {
-            anywhere.add(podsWith(Map.of(ObjectNames.DATA_LABEL, names.id().name())));
+            trustedPeers.add(podsWith(Map.of(ObjectNames.DATA_LABEL, names.id().name())));
         }
-        ingress.add(new NetworkPolicyIngressRuleBuilder().withFrom(anywhere).build());
+        ingress.add(new NetworkPolicyIngressRuleBuilder().withFrom(trustedPeers).build());
         Stream<Integer> secure = tls.client().map(client -> client.port()).stream();
         ingress.add(rule(
                 rules.clients(),

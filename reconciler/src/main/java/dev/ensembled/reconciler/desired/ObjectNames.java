@@ -13,23 +13,21 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The names and labels of the Kubernetes objects of one ensemble: those that the Kubernetes ZooKeeper tutorial uses, or those that an adopted
- * ensemble already had.
+ * The names and labels of an ensemble's Kubernetes objects. They follow the Kubernetes ZooKeeper tutorial, except that
+ * an adopted ensemble keeps the ones it had.
  *
- * @param adopted how the former owner laid out the ensemble; empty if ensembled created it
- * @param inherited the labels that all objects except the pods have from the resource of the ensemble
+ * @param adopted how the previous owner laid out the ensemble; empty if ensembled created it
+ * @param inherited the labels that all objects except the pods inherit from the ZooKeeperEnsemble
  */
 public record ObjectNames(EnsembleId id, Optional<AdoptSpec> adopted, SortedMap<String, String> inherited) {
-    /**
-     * The manager of the objects; every object carries this label, so that one informer sees all objects of ensembled.
-     */
+    /** Every object carries this label, so that one informer sees all objects that ensembled manages. */
     public static final String MANAGED_BY_LABEL = "app.kubernetes.io/managed-by";
 
     public static final String MANAGED_BY = "ensembled";
 
     /**
-     * The manager of the objects of an adopted ensemble. With {@link #MANAGED_BY}, a new ensemble that has the name of the former Helm release
-     * would select these pods too.
+     * The managed-by value for the objects of an adopted ensemble. If they used {@link #MANAGED_BY}, a new ensemble
+     * named like the previous Helm release would select these pods too.
      */
     public static final String MANAGED_BY_ADOPTION = "ensembled-adoption";
 
@@ -37,8 +35,8 @@ public record ObjectNames(EnsembleId id, Optional<AdoptSpec> adopted, SortedMap<
     public static final String INSTANCE_LABEL = "app.kubernetes.io/instance";
 
     /**
-     * The name of the adopted ensemble that an object belongs to: its former owner may have given {@link #INSTANCE_LABEL} another value, by
-     * which the StatefulSet selects the pods.
+     * The name of the adopted ensemble that an object belongs to. {@link #INSTANCE_LABEL} cannot be used, because the
+     * previous owner may have given it a different value in the StatefulSet's selector.
      */
     public static final String ADOPTED_LABEL = "ensembled.dev/ensemble";
 
@@ -48,12 +46,14 @@ public record ObjectNames(EnsembleId id, Optional<AdoptSpec> adopted, SortedMap<
     private static final String NAME_LABEL = "app.kubernetes.io/name";
     private static final String COMPONENT_LABEL = "app.kubernetes.io/component";
 
-    /** The names of what does not depend on the spec, such as the history and the super user's Secret. */
+    /**
+     * Creates names for the objects that do not depend on the spec, such as the history and the super user's Secret.
+     */
     public ObjectNames(EnsembleId id) {
         this(id, Optional.empty());
     }
 
-    /** The names without the labels of the resource. */
+    /** Creates names without inherited labels. */
     public ObjectNames(EnsembleId id, Optional<AdoptSpec> adopted) {
         this(id, adopted, new TreeMap<>());
     }
@@ -79,12 +79,15 @@ public record ObjectNames(EnsembleId id, Optional<AdoptSpec> adopted, SortedMap<
         return adopted.map(AdoptSpec::budget).orElse(id.name() + "-budget");
     }
 
-    /** The NetworkPolicy, which an adopted ensemble gets in addition to those of its former owner: policies add up. */
+    /**
+     * The NetworkPolicy. Policies are additive, so an adopted ensemble gets this one in addition to its previous
+     * owner's.
+     */
     public String networkPolicy() {
         return id.name() + "-network";
     }
 
-    /** The claim template of the snapshots. */
+    /** The claim template for the data volume. */
     public String dataClaim() {
         return adopted.map(AdoptSpec::data).map(Directory::claimTemplate).orElse(PodVolumes.DATA);
     }
@@ -94,7 +97,7 @@ public record ObjectNames(EnsembleId id, Optional<AdoptSpec> adopted, SortedMap<
         return adopted.map(AdoptSpec::log).map(Directory::claimTemplate).orElse(PodVolumes.LOG);
     }
 
-    /** The name is content-addressed: another content has another name. */
+    /** The ConfigMap with the servers' files. Its name is content-addressed. */
     public String configMap(String digest) {
         return configMapPrefix() + digest;
     }
@@ -109,12 +112,15 @@ public record ObjectNames(EnsembleId id, Optional<AdoptSpec> adopted, SortedMap<
         return configMapPrefix() + "sizes";
     }
 
-    /** The ConfigMap with a copy of the released pod template. It has the prefix of those that are deleted when nothing needs them. */
+    /**
+     * The ConfigMap with a copy of the released pod template. It shares the prefix of the ConfigMaps that are deleted
+     * when unused.
+     */
     public String releasedTemplate() {
         return configMapPrefix() + "released";
     }
 
-    /** The ConfigMap with the rollout history. No digest of a content is "history", so it is none of those above. */
+    /** The ConfigMap with the rollout history. Its name cannot collide with a content-addressed one. */
     public String history() {
         return id.name() + "-history";
     }
@@ -139,9 +145,8 @@ public record ObjectNames(EnsembleId id, Optional<AdoptSpec> adopted, SortedMap<
     }
 
     /**
-     * Returns the host at which peers find a server. It does not contain the cluster domain, which is not known here:
-     * the resolver's search list supplies it. It contains the namespace, because the membership is also read from
-     * outside of the namespace.
+     * Returns a server's DNS name. The name omits the cluster domain, which is unknown here and is supplied by the
+     * resolver's search list. It includes the namespace, because the membership is also read from other namespaces.
      */
     public String host(int member) {
         return pod(member) + "." + headlessService() + "." + id.namespace() + ".svc";
@@ -152,13 +157,13 @@ public record ObjectNames(EnsembleId id, Optional<AdoptSpec> adopted, SortedMap<
         return id.name() + "-super";
     }
 
-    /** The Secret with the users of clients, which a person writes. */
+    /** The user-provided Secret with the clients' SASL credentials. */
     public String users() {
         return id.name() + "-users";
     }
 
     /**
-     * The Secret with a certificate of the servers. Its name is fixed, since a person who may push could otherwise name any Secret and
+     * The Secret with a server certificate. Its name is fixed: otherwise anyone who can push could name any Secret and
      * read it in a pod.
      */
     public String certificate(CertificateUse use) {
@@ -171,8 +176,8 @@ public record ObjectNames(EnsembleId id, Optional<AdoptSpec> adopted, SortedMap<
     }
 
     /**
-     * Returns where peers find the server of a member, and where it listens. It accepts clients on all addresses,
-     * because a pod does not have the address to which its name resolved before the restart.
+     * Returns a member's addresses and ports. The server accepts clients on all interfaces, because after a restart its
+     * DNS name may still resolve to the previous pod's address.
      */
     public Endpoint endpoint(int member) {
         return new Endpoint(host(member), ports().quorum(), ports().election(), "0.0.0.0", ports().client());
@@ -191,7 +196,7 @@ public record ObjectNames(EnsembleId id, Optional<AdoptSpec> adopted, SortedMap<
     }
 
     /**
-     * The member that a claim belongs to.
+     * The member and purpose of a PVC.
      *
      * @param template what the volume is for: {@code data} or {@code datalog}, whatever the claim template is called
      */
@@ -201,7 +206,7 @@ public record ObjectNames(EnsembleId id, Optional<AdoptSpec> adopted, SortedMap<
         }
     }
 
-    /** Parses the name of a claim, which the StatefulSet controller composes; empty for any other name. */
+    /** Parses a PVC name as the StatefulSet controller composes it; empty for any other name. */
     public Optional<Claim> claim(String name) {
         return claim(name, dataClaim(), PodVolumes.DATA).or(() -> claim(name, logClaim(), PodVolumes.LOG));
     }
@@ -212,7 +217,9 @@ public record ObjectNames(EnsembleId id, Optional<AdoptSpec> adopted, SortedMap<
         return member.isPresent() ? Optional.of(new Claim(purpose, member.getAsInt())) : Optional.empty();
     }
 
-    /** Returns the labels of an object: those of the resource, and the standard ones, of which the component names its purpose. */
+    /**
+     * Returns an object's labels: the inherited ones and the standard ones. The component names the object's purpose.
+     */
     public SortedMap<String, String> labels(String component) {
         SortedMap<String, String> labels = new TreeMap<>(inherited);
         labels.putAll(standardLabels(component));
@@ -226,14 +233,17 @@ public record ObjectNames(EnsembleId id, Optional<AdoptSpec> adopted, SortedMap<
         return labels;
     }
 
-    /** Returns the labels with which claims are made. */
+    /** Returns the labels for new PVCs. */
     public SortedMap<String, String> claimLabels() {
         SortedMap<String, String> labels = new TreeMap<>(inherited);
         labels.putAll(selector());
         return labels;
     }
 
-    /** Returns the labels of the objects that belong to the ensemble; managed-by distinguishes a Helm release of the same name. */
+    /**
+     * Returns the labels that identify the ensemble's objects. managed-by distinguishes them from a Helm release of the
+     * same name.
+     */
     public SortedMap<String, String> selector() {
         return new TreeMap<>(
                 adopted.isPresent()
@@ -242,21 +252,21 @@ public record ObjectNames(EnsembleId id, Optional<AdoptSpec> adopted, SortedMap<
     }
 
     /**
-     * Returns the labels by which the StatefulSet, the Services and the budget select the pods. A selector can never change, so it contains no
-     * more than necessary.
+     * Returns the labels by which the StatefulSet, the Services and the PDB select the pods. A selector is immutable,
+     * so it contains no more than necessary.
      */
     public SortedMap<String, String> podSelector() {
         return adopted.<SortedMap<String, String>>map(layout -> new TreeMap<>(layout.selector()))
                 .orElseGet(this::selector);
     }
 
-    /** Whether an object has the labels of those that belong to the ensemble. */
+    /** Whether an object's labels mark it as belonging to this ensemble. */
     public boolean isOurs(HasMetadata object) {
         Map<String, String> labels = object.getMetadata().getLabels();
         return labels != null && labels.entrySet().containsAll(selector().entrySet());
     }
 
-    /** Whether an object is one of those that have a fixed name. */
+    /** Whether an object has one of the ensemble's fixed names. */
     public boolean isNamed(HasMetadata object) {
         String name = object.getMetadata().getName();
         return switch (object.getKind()) {
@@ -268,7 +278,7 @@ public record ObjectNames(EnsembleId id, Optional<AdoptSpec> adopted, SortedMap<
         };
     }
 
-    /** Returns the labels of the pods. Those of the resource are not among them, since another label would restart all servers. */
+    /** Returns the pods' labels. Inherited labels are left out, because changing one would restart all servers. */
     SortedMap<String, String> podLabels() {
         SortedMap<String, String> labels = standardLabels("server");
         labels.putAll(podSelector());

@@ -6,12 +6,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Annotations on live objects by which other GitOps tools see that an object does not belong to them. The objects of
- * ensembled carry {@code app.kubernetes.io/instance}, as is common, and Argo CD before 3.0 takes that label for the
- * name of its application: an application with the name of an ensemble would prune the whole ensemble, volumes
- * included.
+ * Annotations that make other GitOps tools leave an object alone. ensembled's objects carry the common label {@code
+ * app.kubernetes.io/instance}, which Argo CD before 3.0 treats as the name of an application. An application named like
+ * an ensemble would prune the whole ensemble, volumes included.
  *
- * <p>The label stays, because the selector of a StatefulSet can never change.
+ * <p>The label cannot be dropped, because the selector of a StatefulSet is immutable.
  */
 public final class OptOut {
     /**
@@ -25,14 +24,14 @@ public final class OptOut {
             "kustomize.toolkit.fluxcd.io/reconcile", "disabled")));
 
     /**
-     * For the resource of the ensemble while our Git source writes it. Flux may still apply it: otherwise the commits
-     * of a team that hands the ensemble over to Flux would be ignored.
+     * For the ZooKeeperEnsemble while ensembled's Git source writes it. Flux may still apply the resource; otherwise
+     * the commits of a team that hands the ensemble over to Flux would be ignored.
      */
     public static final SortedMap<String, String> OF_RESOURCES = resources();
 
     private OptOut() {}
 
-    /** Whether an object has all of these annotations. */
+    /** Whether the annotations include all of {@link #OF_OBJECTS}. */
     public static boolean isSaidBy(Map<String, String> annotations) {
         return annotations != null && annotations.entrySet().containsAll(OF_OBJECTS.entrySet());
     }

@@ -21,20 +21,21 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The pod template of an ensemble, in three layers: the defaults of ensembled, over them the user's
- * {@code podTemplate}, and over both the fields that ensembled owns because a server or a safe rollout depends on them.
- * It is a pure function of what the pods need: no other change of a spec changes it, so no other change restarts a
- * server.
+ * The pod template of an ensemble, merged from three layers: ensembled's defaults, then the user's {@code podTemplate},
+ * then the fields that ensembled owns because a server or a safe rollout depends on them. The template depends only on
+ * what the pods need, so unrelated changes to the spec restart no server.
  *
- * <p>There is no liveness probe: a restart does not help a server without a quorum, and takes it out of the election;
- * and the daemon restarts a hung server, because only it sees whether the others are a quorum.
+ * <p>There is no liveness probe. A restart does not help a server without a quorum, and takes it out of the election.
+ * The daemon restarts a hung server instead, because only the daemon can see whether the others form a quorum.
  */
 record PodTemplate(Desired desired, ServerFiles files, Shape shape) {
     static final String SERVER = "zookeeper";
     static final String FLAGS = ServerMemory.FLAGS;
 
-    /** Annotation for the cluster autoscaler, which removes no node with other local volumes. */
-    private static final String DISPOSABLE = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes";
+    /**
+     * Lists the scratch volumes for the cluster autoscaler, which otherwise would not remove a node with local volumes.
+     */
+    private static final String SAFE_TO_EVICT_VOLUMES = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes";
 
     private static final String IDENTITY = "ENSEMBLED_ENSEMBLE";
     private static final long ZOOKEEPER_USER = 1000;
@@ -43,7 +44,7 @@ record PodTemplate(Desired desired, ServerFiles files, Shape shape) {
         String flags = memory().flags();
         ObjectNode owned = tree(owned());
         ObjectNode users = tree(desired.spec().podTemplate());
-        withoutOwned(users);
+        removeOwnedFields(users);
         SidecarDefaults.putInto(users, names());
         ObjectNode defaults = tree(defaults());
         desired.spec().podTemplateUnset().forEach(path -> TemplatePath.of(path).removeFrom(defaults));
@@ -74,16 +75,16 @@ record PodTemplate(Desired desired, ServerFiles files, Shape shape) {
     }
 
     /**
-     * What a user may change: the security context for platforms that assign users, resources, placement. Variables for
-     * the Services of the namespace are off: with thousands of Services, every script of the pod would inherit all of
-     * them.
+     * The defaults that a user may override: resources, placement, and the security context for platforms that assign
+     * user ids. Service links are off, because in a namespace with thousands of Services every script in the pod would
+     * inherit their variables.
      */
     private PodTemplateSpec defaults() {
         Map<String, String> selector = names().podSelector();
         Spreading spreading = new Spreading(desired.spec().placement(), selector);
         return new PodTemplateSpecBuilder()
                 .withNewMetadata()
-                .addToAnnotations(DISPOSABLE, String.join(",", PodVolumes.SCRATCH))
+                .addToAnnotations(SAFE_TO_EVICT_VOLUMES, String.join(",", PodVolumes.SCRATCH))
                 .addToAnnotations(metrics().map(ServerMetrics::annotations).orElse(Map.of()))
                 .endMetadata()
                 .withNewSpec()
@@ -142,8 +143,8 @@ record PodTemplate(Desired desired, ServerFiles files, Shape shape) {
                 .withCommand("/bin/bash", PodVolumes.SCRIPTS + "/start.sh")
                 .withEnv(environment())
                 .withPorts(ports())
-                .withStartupProbe(started())
-                .withReadinessProbe(readiness())
+                .withStartupProbe(startupProbe())
+                .withReadinessProbe(readinessProbe())
                 .withVolumeMounts(volumes().mounts())
                 .withTerminationMessagePolicy("FallbackToLogsOnError")
                 .build();
@@ -169,15 +170,15 @@ record PodTemplate(Desired desired, ServerFiles files, Shape shape) {
      * Probes every second while a server starts, because the rollout waits for it. It never fails permanently, because
      * the kubelet would then restart the server.
      */
-    private static Probe started() {
+    private static Probe startupProbe() {
         return probe(1, Integer.MAX_VALUE);
     }
 
     /**
-     * Probes rarely, because each probe starts a process in the container; when a server stops, the status of its
-     * container shows it.
+     * Probes less often, because each probe starts a process in the container. A server that exits shows in the
+     * container status anyway.
      */
-    private static Probe readiness() {
+    private static Probe readinessProbe() {
         return probe(4, 2);
     }
 
@@ -192,11 +193,8 @@ record PodTemplate(Desired desired, ServerFiles files, Shape shape) {
                 .build();
     }
 
-    /**
-     * Removes from the user's template what would be mixed with the fields of ensembled instead of being replaced by
-     * them.
-     */
-    private void withoutOwned(ObjectNode users) {
+    /** Removes the user's fields that a merge would combine with ensembled's own fields instead of replacing them. */
+    private void removeOwnedFields(ObjectNode users) {
         ObjectNode server = server(users);
         server.remove(List.of("command", "args", "readinessProbe", "livenessProbe", "startupProbe"));
         remove(server.path("env"), "name", List.of(FLAGS, IDENTITY));

@@ -12,9 +12,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The volumes that the pods of an ensemble mount: the member's volumes, scratch space with the lifetime of the pod, the
- * files of the ConfigMap, the start permit of this pod, and from the super user's Secret the digest, never the
- * password.
+ * The volumes that an ensemble's pods mount: the member's PVCs, scratch space, the ConfigMap's files, the pod's start
+ * permit, and the digest (never the password) from the super user's Secret.
  *
  * @param configMap the name of the ConfigMap
  * @param log where the transaction log is
@@ -30,20 +29,17 @@ record PodVolumes(ObjectNames ensemble, String configMap, LogVolume log) {
     static final String DATA_DIRECTORY = "/data";
     static final String LOG_DIRECTORY = "/datalog";
 
-    /** Where the transaction log was before it got another volume: {@code start.sh} moves it from there. */
-    private static final String FORMER_LOG_DIRECTORY = "/ensembled-former-datalog";
+    /** The transaction log's previous location after a change of volume. {@code start.sh} moves the log from there. */
+    private static final String PREVIOUS_LOG_DIRECTORY = "/ensembled-former-datalog";
 
     private static final String START_PERMIT = "ensembled-start-permit";
     private static final String SUPER = "ensembled-super";
     private static final String SIZES = "ensembled-sizes";
 
-    /**
-     * Snapshots and the transaction log are on volumes; a log without its own volume shares the volume of the
-     * snapshots.
-     */
+    /** Returns all mounts. A transaction log without its own volume shares the data volume. */
     List<VolumeMount> mounts() {
         List<VolumeMount> mounts =
-                new ArrayList<>(ensemble.adopted().map(PodVolumes::adopted).orElseGet(this::own));
+                new ArrayList<>(ensemble.adopted().map(PodVolumes::adopted).orElseGet(this::defaultMounts));
         SCRATCH.forEach(name -> mounts.add(mount(name, "/" + name, null)));
         mounts.addAll(List.of(
                 readOnly(CONFIG, SCRIPTS),
@@ -53,14 +49,14 @@ record PodVolumes(ObjectNames ensemble, String configMap, LogVolume log) {
         return mounts;
     }
 
-    private List<VolumeMount> own() {
+    private List<VolumeMount> defaultMounts() {
         VolumeMount data = mount(DATA, DATA_DIRECTORY, "data");
         return switch (log) {
             case SHARED -> List.of(data, mount(DATA, LOG_DIRECTORY, "datalog"));
             case OWN ->
-                List.of(data, mount(LOG, LOG_DIRECTORY, "datalog"), mount(DATA, FORMER_LOG_DIRECTORY, "datalog"));
+                List.of(data, mount(LOG, LOG_DIRECTORY, "datalog"), mount(DATA, PREVIOUS_LOG_DIRECTORY, "datalog"));
             case LEAVING ->
-                List.of(data, mount(DATA, LOG_DIRECTORY, "datalog"), mount(LOG, FORMER_LOG_DIRECTORY, "datalog"));
+                List.of(data, mount(DATA, LOG_DIRECTORY, "datalog"), mount(LOG, PREVIOUS_LOG_DIRECTORY, "datalog"));
         };
     }
 
@@ -76,14 +72,16 @@ record PodVolumes(ObjectNames ensemble, String configMap, LogVolume log) {
         return mount(directory.claimTemplate(), path, directory.path().isEmpty() ? null : directory.path());
     }
 
-    /** Where the server finds the transaction log: ZooKeeper refuses one directory under two paths. */
+    /**
+     * Returns the server's transaction log directory. ZooKeeper rejects one directory that is mounted under two paths.
+     */
     static String logDirectory(ObjectNames ensemble) {
         boolean shared =
                 ensemble.adopted().filter(layout -> layout.log() == null).isPresent();
         return shared ? DATA_DIRECTORY : LOG_DIRECTORY;
     }
 
-    /** Returns all volumes except the member's own, which come from claims. */
+    /** Returns all volumes except the member's PVCs. */
     List<Volume> volumes() {
         List<Volume> volumes = new ArrayList<>();
         for (String scratch : SCRATCH) {
@@ -113,8 +111,7 @@ record PodVolumes(ObjectNames ensemble, String configMap, LogVolume log) {
         volumes.add(volume(SUPER)
                 .withNewSecret()
                 .withSecretName(ensemble.superSecret())
-                // A server starts without it too: keeping the quorum is more important than the ability to be
-                // reconfigured.
+                // A server must start even without the Secret: the quorum matters more than reconfiguration.
                 .withOptional(true)
                 .addNewItem()
                 .withKey("digest")
@@ -125,7 +122,7 @@ record PodVolumes(ObjectNames ensemble, String configMap, LogVolume log) {
         return volumes;
     }
 
-    /** Returns the names that no other volume may have. */
+    /** Returns the volume names that ensembled reserves. */
     List<String> names() {
         List<String> names = new ArrayList<>(List.of(ensemble.dataClaim(), ensemble.logClaim()));
         volumes().forEach(volume -> names.add(volume.getName()));

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How the servers of an ensemble connect to each other. Servers of {@link #OFF} and {@link #REQUIRED} do not understand each
- * other, so that TLS is turned on and off in three rolls, from one mode to the next.
+ * How the servers of an ensemble connect to each other. Servers in {@link #OFF} and {@link #REQUIRED} mode cannot
+ * communicate, so turning TLS on or off takes three rolling restarts, one for each step between adjacent modes.
  */
 public enum QuorumTls {
     /** Without TLS. */
@@ -22,7 +22,7 @@ public enum QuorumTls {
     /** With TLS. */
     REQUIRED(true, false, true);
 
-    /** The aspect of a revision that has the mode and distinguishes its certificates; absent for {@link #OFF}. */
+    /** The aspect that records a revision's mode and a fingerprint of its certificates; absent for {@link #OFF}. */
     public static final String ASPECT = CertificateUse.QUORUM.aspect();
 
     private static final String SEPARATOR = "/";
@@ -54,7 +54,7 @@ public enum QuorumTls {
                 .orElse(OFF);
     }
 
-    /** Returns what distinguishes the certificates of a revision with these aspects from others; empty without TLS. */
+    /** Returns the certificate fingerprint of a revision with these aspects; empty without TLS. */
     public static Optional<String> certificates(Map<String, String> aspects) {
         return Optional.ofNullable(aspects.get(ASPECT))
                 .map(aspect -> aspect.substring(aspect.indexOf(SEPARATOR) + SEPARATOR.length()));
@@ -65,7 +65,7 @@ public enum QuorumTls {
         return name() + SEPARATOR + certificates;
     }
 
-    /** Whether servers of both modes can connect to each other, whichever of them begins. */
+    /** Whether servers in the two modes can connect to each other, in both directions. */
     public boolean understands(QuorumTls other) {
         return accepts(other.connectsWithTls) && other.accepts(connectsWithTls);
     }
@@ -75,35 +75,35 @@ public enum QuorumTls {
     }
 
     /**
-     * Returns the mode for servers that start from now on: the next one towards the wanted mode, as soon as all servers serve
-     * in this one; or the former one again, at once, if some servers have not left it yet.
+     * Returns the mode for newly started servers. It advances one step towards the desired mode once all servers serve
+     * in this mode. It returns to the previous mode immediately if some servers are still in that mode.
      *
      * @param peers all servers that exist
-     * @param expected how many there should be
+     * @param expected how many servers there should be
      */
-    public QuorumTls next(Collection<Peer> peers, int expected, QuorumTls wanted) {
-        QuorumTls next = towards(wanted);
-        boolean understood = peers.stream().map(Peer::mode).allMatch(next::understands);
-        boolean proven = peers.size() >= expected && peers.stream().allMatch(Peer::serves);
+    public QuorumTls next(Collection<Peer> peers, int expected, QuorumTls desired) {
+        QuorumTls next = towards(desired);
+        boolean compatible = peers.stream().map(Peer::mode).allMatch(next::understands);
+        boolean allServing = peers.size() >= expected && peers.stream().allMatch(Peer::serves);
         boolean isReturn = peers.stream().map(Peer::mode).anyMatch(next::equals);
-        return understood && (proven || isReturn) ? next : this;
+        return compatible && (allServing || isReturn) ? next : this;
     }
 
     /**
-     * Returns the mode for servers that start from now on, as {@link #next} does.
+     * Returns the mode for newly started servers, as {@link #next} does.
      *
-     * @param present the mode that was applied last; empty if nothing is applied: then servers that exist decide
+     * @param applied the last applied mode; if empty, the mode is derived from the existing servers
      */
-    public static QuorumTls now(Optional<QuorumTls> present, Collection<Peer> peers, int expected, QuorumTls wanted) {
-        return present.map(mode -> mode.next(peers, expected, wanted)).orElseGet(() -> closest(peers, wanted));
+    public static QuorumTls now(Optional<QuorumTls> applied, Collection<Peer> peers, int expected, QuorumTls desired) {
+        return applied.map(mode -> mode.next(peers, expected, desired)).orElseGet(() -> closest(peers, desired));
     }
 
-    /** Returns the mode among those of some servers that is closest to the wanted one; the wanted one if there are no servers. */
-    public static QuorumTls closest(Collection<Peer> peers, QuorumTls wanted) {
+    /** Returns the servers' mode that is closest to the desired one, or the desired mode if there are no servers. */
+    public static QuorumTls closest(Collection<Peer> peers, QuorumTls desired) {
         return peers.stream()
                 .map(Peer::mode)
-                .min(Comparator.comparingInt(mode -> mode.distance(wanted)))
-                .orElse(wanted);
+                .min(Comparator.comparingInt(mode -> mode.distance(desired)))
+                .orElse(desired);
     }
 
     private int distance(QuorumTls other) {
@@ -111,12 +111,12 @@ public enum QuorumTls {
         return Math.abs(order.indexOf(this) - order.indexOf(other));
     }
 
-    private QuorumTls towards(QuorumTls wanted) {
+    private QuorumTls towards(QuorumTls desired) {
         List<QuorumTls> order = List.of(values());
-        return order.get(order.indexOf(this) + Integer.signum(wanted.compareTo(this)));
+        return order.get(order.indexOf(this) + Integer.signum(desired.compareTo(this)));
     }
 
-    /** Returns the keys of zoo.cfg. */
+    /** Returns the zoo.cfg settings. */
     Map<String, String> settings() {
         return Map.of(
                 "sslQuorum", Boolean.toString(connectsWithTls),

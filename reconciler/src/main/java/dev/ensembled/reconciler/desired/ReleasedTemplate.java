@@ -17,13 +17,15 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The pod template that an ensemble keeps while the spec asks for another one, with what its pods need (docs/invariants.md, rule 14). It cannot be
- * derived from the spec, so it is taken from the StatefulSet, and copied to a ConfigMap in case that is edited or deleted.
+ * The pod template that an ensemble keeps while the spec asks for a new one, together with what its pods need
+ * (docs/invariants.md, rule 14). It cannot be derived from the spec, so it is read from the StatefulSet. A ConfigMap
+ * holds a copy in case the StatefulSet is edited or deleted.
  *
- * <p>The copy is signed with the password of the super user: whoever may only edit ConfigMaps must not be able to make the daemon create pods.
+ * <p>The copy is signed with the super user's password, so that permission to edit ConfigMaps is not enough to make the
+ * daemon create pods.
  *
  * @param claims the claim templates, which are immutable
- * @param files the data of the ConfigMap that the template mounts; empty if that was lost
+ * @param files the data of the ConfigMap that the template mounts; empty if that ConfigMap was lost
  */
 public record ReleasedTemplate(JsonNode template, JsonNode claims, Map<String, String> files) {
     private static final String CONTENT = "released.json";
@@ -35,10 +37,10 @@ public record ReleasedTemplate(JsonNode template, JsonNode claims, Map<String, S
     }
 
     /**
-     * Returns the released template; empty if nothing of it is left, or the StatefulSet is that of a former owner.
+     * Returns the released template; empty if it is lost, or if the StatefulSet was written by a previous owner.
      *
-     * @param manager the field manager of ensembled
-     * @param passwords of the super user
+     * @param manager ensembled's field manager
+     * @param passwords the super user's passwords
      */
     public static Optional<ReleasedTemplate> find(
             ObjectNames names,
@@ -61,7 +63,7 @@ public record ReleasedTemplate(JsonNode template, JsonNode claims, Map<String, S
                 .or(() -> aspects.isEmpty() ? Optional.empty() : Optional.of(of(template, set.get(), configMaps)));
     }
 
-    /** Returns a pod template for this StatefulSet. */
+    /** Combines a pod template with the StatefulSet's claim templates and the files that the template mounts. */
     public static ReleasedTemplate of(JsonNode template, StatefulSet set, List<ConfigMap> configMaps) {
         return new ReleasedTemplate(
                 CanonicalJson.sorted(template),
@@ -69,9 +71,11 @@ public record ReleasedTemplate(JsonNode template, JsonNode claims, Map<String, S
                 data(configMaps, configMap(template)).orElse(Map.of()));
     }
 
-    /** Whether writing this StatefulSet would give pods another template, or would be rejected for its storage class. */
-    public boolean differsFrom(StatefulSet wanted) {
-        JsonNode spec = CanonicalJson.tree(wanted).path("spec");
+    /**
+     * Whether applying the given StatefulSet would change the pod template, or would be rejected for its storage class.
+     */
+    public boolean differsFrom(StatefulSet desired) {
+        JsonNode spec = CanonicalJson.tree(desired).path("spec");
         return !aspects().equals(aspects(spec.path("template")))
                 || !claims.findValuesAsText("storageClassName")
                         .equals(spec.path("volumeClaimTemplates").findValuesAsText("storageClassName"));
@@ -101,7 +105,7 @@ public record ReleasedTemplate(JsonNode template, JsonNode claims, Map<String, S
         return Aspects.of(annotations);
     }
 
-    /** Returns the data of the ConfigMap with the copy. */
+    /** Returns the signed copy as ConfigMap data. */
     Map<String, String> signed(String password) {
         String content = CanonicalJson.tree(this).toString();
         return Map.of(CONTENT, content, SIGNATURE, signature(content, password));
@@ -116,7 +120,7 @@ public record ReleasedTemplate(JsonNode template, JsonNode claims, Map<String, S
         try {
             return Optional.of(CanonicalJson.MAPPER.readValue(content, ReleasedTemplate.class));
         } catch (JsonProcessingException e) {
-            // A later version of the daemon wrote it. The StatefulSet has the template too.
+            // A newer version of the daemon wrote the copy. The StatefulSet has the template too.
             return Optional.empty();
         }
     }

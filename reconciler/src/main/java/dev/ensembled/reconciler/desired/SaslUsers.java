@@ -6,26 +6,26 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The users as whom clients log in by SASL, from a Secret that a person writes, and the user of ensembled itself. Servers read them when they start,
- * so each change restarts them.
+ * The users that clients authenticate as with SASL: those from a user-provided Secret, and ensembled's own. Servers
+ * read them at startup, so every change restarts the servers.
  *
- * @param used whether the spec asks for them
- * @param fingerprint distinguishes them and their passwords from others without disclosing them; empty if they are not known
+ * @param used whether the spec enables SASL users
+ * @param fingerprint identifies the users and their passwords without disclosing them; empty if they are unknown
  */
 public record SaslUsers(boolean used, String fingerprint) {
     /** Without any users. */
     static final SaslUsers NONE = new SaslUsers(false, "");
 
-    /** The user as whom ensembled logs in where servers require SASL. It has no rights of its own. */
+    /** The user that ensembled authenticates as when servers require SASL. It has no permissions of its own. */
     public static final String ENSEMBLED = "ensembled";
 
-    /** The option of a server that reads passwords as they are {@linkplain #quoted quoted}. */
+    /** The JVM option that a server needs to read {@linkplain #quoted quoted} passwords. */
     public static final String DOLLAR = "-Densembled.dollar=$";
 
-    /** The key of its password in the Secret of the super user. */
+    /** The key of {@link #ENSEMBLED}'s password in the super user's Secret. */
     public static final String LOGIN = "login";
 
-    /** The aspect of a revision that distinguishes its users from others. */
+    /** The aspect that records the fingerprint of a revision's users. */
     private static final String ASPECT = "users";
 
     private static final String VOLUME = "ensembled-users";
@@ -41,14 +41,14 @@ public record SaslUsers(boolean used, String fingerprint) {
         return Optional.ofNullable(aspects.get(ASPECT)).filter(fingerprint -> !fingerprint.isEmpty());
     }
 
-    /** Returns the keys of zoo.cfg. Clients log in by DIGEST-MD5, which servers refuse in FIPS mode, their default. */
+    /** Returns the zoo.cfg settings. FIPS mode, which is on by default, is turned off because it rejects DIGEST-MD5. */
     public Map<String, String> settings() {
         return used ? Map.of("authProvider.sasl", PROVIDER, "fips-mode", "false") : Map.of();
     }
 
     /**
-     * Returns a password as it is written between quotes in a JAAS file. Java replaces <code>${NAME}</code> there by a system property, and has no
-     * escape for it, so {@link #DOLLAR} is such a property.
+     * Escapes a password for a quoted string in a JAAS file. Java expands <code>${NAME}</code> there as a system
+     * property and offers no escape, so {@link #DOLLAR} defines a property that expands to a dollar sign.
      */
     public static String quoted(String password) {
         return password.replace("\\", "\\\\").replace("\"", "\\\"").replace("${", "${ensembled.dollar}{");
@@ -59,7 +59,7 @@ public record SaslUsers(boolean used, String fingerprint) {
         return used ? Map.of(ASPECT, fingerprint) : Map.of();
     }
 
-    /** Returns a pod template whose server has the users, too. {@code start.sh} writes them as ZooKeeper reads them. */
+    /** Returns a pod template that also mounts the users. {@code start.sh} converts them to ZooKeeper's format. */
     ObjectNode in(ObjectNode template, ObjectNames names) {
         if (!used) {
             return template;
@@ -79,7 +79,7 @@ public record SaslUsers(boolean used, String fingerprint) {
                         .addNewVolume()
                         .withName(VOLUME)
                         .withNewProjected()
-                        // A server starts without them too: the quorum is more important.
+                        // A server must start even without these Secrets: the quorum matters more.
                         .addNewSource()
                         .withNewSecret()
                         .withName(names.users())

@@ -8,11 +8,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The configuration of the servers of one ensemble. It is the same for all of them: only the myid of each server
- * differs.
+ * The configuration that all servers of an ensemble share. Only their myid differs.
  *
- * @param settings the static part, zoo.cfg, by key in a fixed order; the membership is separate, because the servers
- *     keep it
+ * @param settings the static configuration (zoo.cfg), sorted by key; the membership is separate, because the servers
+ *     maintain it
  */
 public record ServerConfig(SortedMap<String, String> settings) {
 
@@ -28,7 +27,7 @@ public record ServerConfig(SortedMap<String, String> settings) {
             "leaderConnectDelayDuringRetryMs", "400",
             // A leader whose voters have given up on it starts a new election, instead of waiting for initLimit.
             "leader.maxTimeToWaitForEpoch", "500",
-            // A server without a leader retries with backoff, by default only once a minute in the end.
+            // A server without a leader retries with a backoff that by default grows to one minute.
             "fastleader.maxNotificationInterval", "1000",
             // The old address of a re-created pod drops packets, and the name is resolved again only after this
             // timeout.
@@ -54,15 +53,15 @@ public record ServerConfig(SortedMap<String, String> settings) {
         private static final String LOOPBACK = "127.0.0.1";
 
         /**
-         * The port without TLS while it is closed to other hosts: the probes still use it. It has another number, since a server that changes its
-         * address binds the next port before it closes the former one.
+         * The plaintext port while it is closed to other hosts; the probes still use it. It has a different number,
+         * because a server that changes its address binds the new port before it closes the old one.
          */
         static final int CLOSED_PORT = 2182;
 
-        /** How a committed membership shows that the port of a server without TLS is closed. */
+        /** The client address that marks a closed plaintext port in a committed membership. */
         public static final String CLOSED = LOOPBACK + ":" + CLOSED_PORT;
 
-        /** Returns this endpoint without a port for clients of other hosts. */
+        /** Returns a copy whose plaintext port is closed to other hosts. */
         Endpoint closed() {
             return new Endpoint(host, quorumPort, electionPort, LOOPBACK, CLOSED_PORT);
         }
@@ -74,8 +73,8 @@ public record ServerConfig(SortedMap<String, String> settings) {
         settings.put("tickTime", "2000");
         settings.put("initLimit", "10");
         settings.put("syncLimit", "5");
-        // A new leader may have another address than its name still resolves to; ZooKeeper retries that address for as
-        // long as initLimit, which also limits the transfer of the data, before it resolves the name again.
+        // A new leader's name may still resolve to its old address. By default ZooKeeper retries that address for all
+        // of initLimit before it resolves the name again, and initLimit must be long enough for the data transfer.
         settings.put("connectToLearnerMasterLimit", "3");
         AVAILABILITY.entrySet().stream()
                 .filter(setting -> !isSetByJvmOption(desired, setting.getKey()))
@@ -86,7 +85,7 @@ public record ServerConfig(SortedMap<String, String> settings) {
         settings.putAll(desired.spec().config());
         settings.keySet().removeIf(Desired::ofMembership);
         ServerMetrics.of(desired.spec()).ifPresent(metrics -> settings.putAll(metrics.settings()));
-        settings.merge(WHITELIST, FOUR_LETTER_WORDS, ServerConfig::allWords);
+        settings.merge(WHITELIST, FOUR_LETTER_WORDS, ServerConfig::mergeWords);
         putAll(settings, layout.settings());
         settings.put("standaloneEnabled", "false");
         settings.put("reconfigEnabled", "true");
@@ -95,7 +94,10 @@ public record ServerConfig(SortedMap<String, String> settings) {
         return new ServerConfig(settings);
     }
 
-    /** ZooKeeper turns these keys of zoo.cfg into system properties, so a default there would override the user's JVM option. It reads one of them without the prefix too. */
+    /**
+     * Whether the user sets this key as a JVM option. ZooKeeper turns these zoo.cfg keys into system properties, so a
+     * default would override that option. It also reads closeSocketAsync without the prefix.
+     */
     private static boolean isSetByJvmOption(Desired desired, String key) {
         return desired.spec().jvm().options().stream()
                 .map(option -> option.split("=", 2)[0])
@@ -103,14 +105,14 @@ public record ServerConfig(SortedMap<String, String> settings) {
                         || (key.endsWith("closeSocketAsync") && name.equals("-D" + key)));
     }
 
-    /** Adds settings, which take precedence; of four-letter words, both lists are allowed. */
+    /** Adds settings, overriding existing ones. The lists of four-letter words are merged instead. */
     public static void putAll(Map<String, String> settings, Map<String, String> added) {
         added.forEach((key, value) ->
-                settings.merge(key, value, (former, next) -> key.equals(WHITELIST) ? allWords(former, next) : next));
+                settings.merge(key, value, (existing, next) -> key.equals(WHITELIST) ? mergeWords(existing, next) : next));
     }
 
-    private static String allWords(String some, String others) {
-        return Stream.of(some, others)
+    private static String mergeWords(String first, String second) {
+        return Stream.of(first, second)
                 .flatMap(words -> Stream.of(words.split(",")))
                 .map(String::strip)
                 .distinct()

@@ -15,13 +15,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The files that the servers of an ensemble get on Kubernetes, by name. Together they are the content of one immutable
- * ConfigMap, named after its digest: a pod can never start with half of a new configuration.
+ * The files that an ensemble's servers get on Kubernetes, by name. They form one immutable ConfigMap that is named
+ * after its digest, so a pod can never start with half of a new configuration.
  */
 record ServerFiles(SortedMap<String, String> texts) {
     /** Starts a server that has certificates. */
     static final String START_TLS = "start-tls.sh";
-    /** With which the servers of an adopted ensemble start first: their former owner did not keep it on the volumes. */
+    /**
+     * The membership for the first start after an adoption, because the previous owner did not store one on the
+     * volumes.
+     */
     private static final String ADOPTED_MEMBERSHIP = "adopted-membership";
 
     private static final List<String> RESOURCES =
@@ -57,8 +60,8 @@ record ServerFiles(SortedMap<String, String> texts) {
     }
 
     /**
-     * Servers listen on all addresses, because a pod does not have the address to which its name resolved before the
-     * restart. Attempts to bind the election port are not limited, because the name may not resolve yet.
+     * Servers listen on all interfaces, because after a restart their DNS name may still resolve to the previous pod's
+     * address. They retry binding the election port indefinitely, because the name may not resolve yet.
      */
     private static Layout layout(ObjectNames names, ServerTls tls, SaslUsers users) {
         Map<String, String> settings = new HashMap<>(tls.settings(CertificateUse::directory));

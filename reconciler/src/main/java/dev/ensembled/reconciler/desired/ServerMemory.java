@@ -10,13 +10,13 @@ import java.util.List;
 
 /** The JVM flags of a server, and the memory that its container needs for them. */
 public record ServerMemory(Jvm jvm) {
-    /** The environment variable that has the flags. */
+    /** The environment variable for the flags. */
     public static final String FLAGS = "SERVER_JVMFLAGS";
 
     /**
-     * Returns the flags; a later flag overrides an earlier one. A server that ran out of memory exits at once and
-     * reports it, instead of running on partially. Peers resolve each other's names again every second: a restarted pod
-     * has a new address, and by default the JVM would keep the old one for 30 s.
+     * Returns the flags; a later flag overrides an earlier one. A server that runs out of memory exits immediately and
+     * reports it, instead of running half broken. DNS answers are cached for only one second, because a restarted pod
+     * has a new address and the JVM would otherwise keep the old one for 30 s.
      */
     String flags() {
         int heap = ContainerMemory.heapMiB(jvm.heap());
@@ -31,8 +31,8 @@ public record ServerMemory(Jvm jvm) {
     }
 
     /**
-     * Request and limit of memory are equal, so that the node never has to reclaim what a server uses. CPU has no
-     * limit, because to the peers throttling looks like a failure. {@code ResourcesRule} compares what users write with
+     * The memory request equals the limit, so that the node never has to reclaim memory from a server. CPU has no
+     * limit, because throttling looks like a failure to the peers. {@code ResourcesRule} compares users' overrides with
      * these values.
      */
     ResourceRequirements resources() {

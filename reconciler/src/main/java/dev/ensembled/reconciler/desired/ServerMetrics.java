@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How the servers of an ensemble export ZooKeeper's own metrics, if its spec turns them on, and how Prometheus finds
- * them: by the name of the port (a PodMonitor), or by annotations of the pods.
+ * How the servers export ZooKeeper's own metrics if the spec enables them. Prometheus discovers the servers by the port
+ * name (with a PodMonitor) or by pod annotations.
  *
- * @param port at which each server answers {@code GET /metrics}
+ * @param port the port at which each server answers {@code GET /metrics}
  */
 record ServerMetrics(int port) {
     /** The name of the container's port. */
@@ -19,13 +19,13 @@ record ServerMetrics(int port) {
         return Optional.ofNullable(spec.metrics()).map(metrics -> new ServerMetrics(metrics.port()));
     }
 
-    /** The keys of zoo.cfg. The server listens on all addresses, which is ZooKeeper's default. */
+    /** The zoo.cfg settings. The server listens on all interfaces, which is ZooKeeper's default. */
     Map<String, String> settings() {
         return Map.of(
                 "metricsProvider.className", MetricsSpec.PROVIDER, "metricsProvider.httpPort", Integer.toString(port));
     }
 
-    /** The annotations that Prometheus reads by convention, where it discovers pods without the Prometheus Operator. */
+    /** The conventional annotations for pod discovery without the Prometheus Operator. */
     Map<String, String> annotations() {
         return Map.of(
                 "prometheus.io/scrape", "true",

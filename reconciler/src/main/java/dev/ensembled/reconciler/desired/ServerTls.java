@@ -15,19 +15,20 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * How servers that start now use TLS. It has aspects of its own: what it adds to the files and to the pod template is no other reason for a
- * restart.
+ * How newly started servers use TLS. TLS has its own aspects, so its additions to the files and the pod template are
+ * not reported as further reasons for a restart.
  *
- * @param client the port for clients; empty if there is none
+ * @param client the TLS port for clients; empty if there is none
  * @param quorum how the servers connect to each other
- * @param restartedFor distinguishes the part of a certificate, for each use, for which servers are restarted if it changes: the authorities,
- *     since a restart proves that the servers accept them; all of it, if the servers do not read it again; or no entry
+ * @param restartedFor for each use, a fingerprint of the certificate material whose change restarts the servers. This
+ *     is either the CAs, because a restart proves that the servers accept them, or everything if the servers cannot
+ *     reload it. A use may have no entry.
  */
 public record ServerTls(Optional<ClientTls> client, QuorumTls quorum, Map<CertificateUse, String> restartedFor) {
     /** Without any TLS. */
     public static final ServerTls NONE = new ServerTls(Optional.empty(), QuorumTls.OFF, Map.of());
 
-    /** The name of the port for clients, of the container and of the Services. */
+    /** The name of the TLS client port, in the container and in the Services. */
     public static final String PORT_NAME = "secure-client";
 
     private static final String NETTY = "org.apache.zookeeper.server.NettyServerCnxnFactory";
@@ -38,18 +39,18 @@ public record ServerTls(Optional<ClientTls> client, QuorumTls quorum, Map<Certif
 
     /** Returns what the spec asks for, without certificates. */
     public static ServerTls of(Desired desired) {
-        // Whether it is the only port for clients is decided by the membership, without a restart
+        // The membership decides whether the plaintext port stays open, so closing it needs no restart.
         Optional<ClientTls> port = Optional.ofNullable(desired.spec().tls().client())
                 .map(client -> new ClientTls(client.port(), client.authentication(), false));
         return new ServerTls(port, QuorumTls.of(desired.spec()), Map.of());
     }
 
-    /** Returns this with another way in which the servers connect to each other. */
+    /** Returns a copy with a different quorum mode. */
     public ServerTls withQuorum(QuorumTls mode) {
         return new ServerTls(client, mode, restartedFor);
     }
 
-    /** Whether servers need a certificate for this. */
+    /** Whether the servers need a certificate for the given use. */
     public boolean uses(CertificateUse use) {
         return switch (use) {
             case QUORUM -> quorum != QuorumTls.OFF;
@@ -63,26 +64,25 @@ public record ServerTls(Optional<ClientTls> client, QuorumTls quorum, Map<Certif
     }
 
     /**
-     * Returns the keys of zoo.cfg; empty without TLS.
+     * Returns the zoo.cfg settings; empty without TLS.
      *
-     * @param stores the directory in which a server finds the stores of each use
+     * @param stores the directory in which a server finds the stores for each use
      */
     public Map<String, String> settings(Function<CertificateUse, String> stores) {
         Map<String, String> settings = new HashMap<>();
         if (uses(CertificateUse.QUORUM)) {
             settings.putAll(quorum.settings());
             put(settings, CertificateUse.QUORUM, stores, true);
-            // A server looks up the name of the address that connects to it, which is often another one
-            // (ZOOKEEPER-4790).
+            // A reverse lookup of a connecting peer's address often returns a different name (ZOOKEEPER-4790).
             settings.put(CertificateUse.QUORUM.setting("hostnameVerification"), "false");
             settings.put("sslQuorumReloadCertFiles", "true");
         }
         client.ifPresent(port -> {
-            // Only this implementation of client connections has TLS.
+            // Only the Netty connection factory supports TLS.
             settings.put("serverCnxnFactory", NETTY);
             settings.put("secureClientPort", port.port().toString());
             settings.put("client.certReload", "true");
-            // Shows who is still connected to the port without TLS
+            // Shows which clients are still connected to the plaintext port.
             settings.put(ServerConfig.WHITELIST, "cons");
             put(settings, CertificateUse.CLIENT, stores, authenticates(port));
             settings.put(
@@ -92,7 +92,7 @@ public record ServerTls(Optional<ClientTls> client, QuorumTls quorum, Map<Certif
         return settings;
     }
 
-    /** Whether servers accept certificates for this use, and not only present one. */
+    /** Whether the servers verify peer certificates for this use, in addition to presenting their own. */
     public boolean accepts(CertificateUse use) {
         return use == CertificateUse.QUORUM
                 || client.filter(ServerTls::authenticates).isPresent();
@@ -120,7 +120,7 @@ public record ServerTls(Optional<ClientTls> client, QuorumTls quorum, Map<Certif
                 .collect(Collectors.toMap(CertificateUse::aspect, this::aspect));
     }
 
-    /** Returns a pod template with the certificates, the port and the aspects in addition. */
+    /** Returns the pod template with the certificates, the TLS port and the aspects added. */
     ObjectNode in(ObjectNode template, ObjectNames names) {
         ObjectNode result = template;
         for (CertificateUse use : CertificateUse.values()) {

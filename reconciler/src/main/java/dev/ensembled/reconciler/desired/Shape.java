@@ -4,16 +4,15 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The part of the objects that does not follow from the spec alone, but from the progress of the ensemble.
+ * The parts of the objects that depend on the ensemble's progress, and not on the spec alone.
  *
- * @param places the number of replicas, from the first member on
- * @param claims the present claim templates, by name, where they still differ from the spec
- * @param credentials distinguishes the super user's credentials from others without revealing them; empty if they were
- *     not created yet
- * @param log where servers that start now have their transaction log
- * @param tls how servers that start now use TLS
- * @param users as whom clients log in
- * @param tolerated how many members may be unavailable at once by the committed membership; the spec may allow fewer
+ * @param places the number of replicas
+ * @param claims the existing claim templates that still differ from the spec, by name
+ * @param credentials a fingerprint of the super user's credentials; empty if they have not been created yet
+ * @param log where newly started servers keep their transaction log
+ * @param tls how newly started servers use TLS
+ * @param users the clients' SASL users
+ * @param tolerated how many unavailable members the committed membership tolerates; the spec may allow fewer
  */
 public record Shape(
         int places,
@@ -32,23 +31,23 @@ public record Shape(
     }
 
     /**
-     * What a claim template asks for.
+     * What a claim template requests.
      *
      * @param storageClass null for the cluster's default
-     * @param labels of the claims
+     * @param labels the labels of the PVCs
      */
     public record ClaimTemplate(long bytes, String storageClass, Map<String, String> labels) {
         public ClaimTemplate {
             labels = Map.copyOf(labels);
         }
 
-        /** Whether another template makes the same volumes. */
+        /** Whether both templates request the same size and storage class. */
         public boolean isForSameVolumes(ClaimTemplate other) {
             return bytes == other.bytes() && Objects.equals(storageClass, other.storageClass());
         }
     }
 
-    /** Creates a shape without TLS and without users, whose spec alone limits how many members may be unavailable. */
+    /** Creates a shape without TLS or users, in which only the spec limits the number of unavailable members. */
     public Shape(int places, Map<String, ClaimTemplate> claims, String credentials, LogVolume log) {
         this(places, claims, credentials, log, ServerTls.NONE, SaslUsers.NONE, Integer.MAX_VALUE);
     }
@@ -65,7 +64,7 @@ public record Shape(
                 Integer.MAX_VALUE);
     }
 
-    /** Returns this shape with another number of replicas. */
+    /** Returns a copy with a different number of replicas. */
     public Shape withPlaces(int number) {
         return new Shape(number, claims, credentials, log, tls, users, tolerated);
     }
@@ -75,17 +74,15 @@ public record Shape(
         return new Shape(places, Map.of(), credentials, LogVolume.of(desired), tls, users, tolerated);
     }
 
-    /** Returns this shape with other TLS. */
     public Shape with(ServerTls other) {
         return new Shape(places, claims, credentials, log, other, users, tolerated);
     }
 
-    /** Returns this shape with other users. */
     public Shape with(SaslUsers others) {
         return new Shape(places, claims, credentials, log, tls, others, tolerated);
     }
 
-    /** Returns this shape of an ensemble that tolerates that this many members are unavailable at once. */
+    /** Returns a copy that tolerates the given number of unavailable members. */
     public Shape tolerating(int members) {
         return new Shape(places, claims, credentials, log, tls, users, members);
     }

@@ -7,15 +7,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The defaults for every container other than the server's, where a pod template does not set them. The security
- * context of the pod applies to these containers too, but the Pod Security Standard {@code restricted} requires these
+ * Security defaults for sidecars and init containers, where the user's pod template does not set them. The pod's
+ * security context applies to these containers too, but the {@code restricted} Pod Security Standard requires these
  * fields on each container.
  */
 final class SidecarDefaults {
     private SidecarDefaults() {}
 
-    static void putInto(ObjectNode users, ObjectNames names) {
-        for (JsonNode container : users.path("spec").path("initContainers")) {
+    static void putInto(ObjectNode userTemplate, ObjectNames names) {
+        for (JsonNode container : userTemplate.path("spec").path("initContainers")) {
             if (container.path("securityContext") instanceof ObjectNode context
                     && context.path("runAsUser").asText().equals("0")
                     && writesToAny(container, List.of(names.dataClaim(), names.logClaim()))) {
@@ -23,7 +23,7 @@ final class SidecarDefaults {
             }
         }
         for (String list : List.of("containers", "initContainers")) {
-            for (JsonNode container : users.path("spec").path(list)) {
+            for (JsonNode container : userTemplate.path("spec").path(list)) {
                 if (container instanceof ObjectNode object
                         && !PodTemplate.SERVER.equals(object.path("name").asText())) {
                     restrict(object.withObject("/securityContext"));
@@ -43,8 +43,8 @@ final class SidecarDefaults {
     }
 
     /**
-     * The usual init container for chown relies on defaults that the servers' pods do not have. CHOWN alone works only once: after
-     * that, root cannot enter private directories such as lost+found.
+     * The usual chown init container relies on defaults that the servers' pods do not have. CHOWN alone works only
+     * once: after that, root cannot enter private directories such as lost+found.
      */
     private static void allowChangeOfOwner(ObjectNode context) {
         if (!context.has("runAsNonRoot")) {
@@ -57,7 +57,10 @@ final class SidecarDefaults {
         }
     }
 
-    /** Kubernetes refuses a container without privilege escalation that is privileged or has CAP_SYS_ADMIN. */
+    /**
+     * Kubernetes rejects {@code allowPrivilegeEscalation: false} for a container that is privileged or has
+     * CAP_SYS_ADMIN.
+     */
     private static void restrict(ObjectNode context) {
         boolean privileged = context.path("privileged").asBoolean()
                 || context.path("capabilities").path("add").toString().contains("SYS_ADMIN");

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How servers are spread. Two servers on one host are never wanted, however uneven the hosts then are: hence
- * anti-affinity. Wider domains, such as zones, may be fewer than the servers: there the servers are spread evenly.
+ * How servers are spread. Hosts use anti-affinity, because two servers should never share a host, even if that would
+ * balance the load. Wider domains such as zones use even spreading, because there may be fewer of them than servers.
  */
 record Spreading(Placement placement, Map<String, String> selector) {
     private static final String HOST = "kubernetes.io/hostname";

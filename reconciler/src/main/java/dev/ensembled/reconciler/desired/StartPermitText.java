@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 
 /**
- * The start permit of a pod as text: it permits a server without data of its own to start. The pod reads it as a file,
- * so the format is defined by {@code start.sh}: on the first line how the server starts, then the membership to begin
- * with, and last the pod for which it holds (docs/invariants.md, rule 15). That line is a comment in ZooKeeper's membership file, so
- * that the permit also works in pods whose older script does not check it.
+ * The text form of a start permit, which allows a server to start without data of its own. The pod reads the permit as
+ * a file, so {@code start.sh} defines the format: first the start mode, then the initial membership, and last the pod
+ * that the permit is valid for (docs/invariants.md, rule 15). ZooKeeper treats that last line as a comment, so the
+ * permit also works in pods whose older script does not check it.
  */
 public final class StartPermitText {
     /** The annotation of a pod that contains its start permit. */
@@ -28,54 +28,54 @@ public final class StartPermitText {
     /**
      * Returns the value of the annotation.
      *
-     * @param pod the UID of the pod for which the permit holds
-     * @param membership the membership of the bootstrap; or the committed membership, to which a joining member adds
-     *     itself as an observer
-     * @param restoredFrom the ensemble whose data a server takes that starts with restored data
+     * @param pod the UID of the pod that the permit is valid for
+     * @param membership the bootstrap membership, or the committed membership to which a joining member is added as an
+     *     observer
+     * @param restoredFrom the ensemble that the restored data comes from
      */
     public static String text(
-            StartPermit how,
+            StartPermit mode,
             String pod,
             int member,
             Membership membership,
             IntFunction<Endpoint> endpoint,
             Optional<String> restoredFrom) {
-        Membership initial = how == StartPermit.JOIN ? membership.with(member, false) : membership;
-        String former = how == StartPermit.RESTORE ? " " + restoredFrom.orElse("") : "";
-        List<String> lines = new ArrayList<>(List.of(word(how) + former));
+        Membership initial = mode == StartPermit.JOIN ? membership.with(member, false) : membership;
+        String source = mode == StartPermit.RESTORE ? " " + restoredFrom.orElse("") : "";
+        List<String> lines = new ArrayList<>(List.of(keyword(mode) + source));
         lines.addAll(MembershipText.lines(initial, endpoint));
-        lines.add(holder(pod));
+        lines.add(podLine(pod));
         return String.join("\n", lines) + "\n";
     }
 
-    /** Whether these annotations contain a permit, for whichever pod. */
+    /** Whether these annotations contain a permit for any pod. */
     public static boolean isIn(Map<String, String> annotations) {
         return annotations != null && annotations.containsKey(KEY);
     }
 
     /**
-     * Returns how the pod with this UID and these annotations was permitted to start; empty if it was not. A permit that names no pod
-     * may have been copied from another one, so it does not count.
+     * Returns the permit of the pod with this UID and these annotations, if it has one. A permit that names no pod is
+     * ignored, because it may have been copied from a different pod.
      */
     public static Optional<StartPermit> of(String pod, Map<String, String> annotations) {
         String text = isIn(annotations) ? annotations.get(KEY) : "";
-        if (text.lines().noneMatch(holder(pod)::equals)) {
+        if (text.lines().noneMatch(podLine(pod)::equals)) {
             return Optional.empty();
         }
         String first = text.lines().findFirst().orElse("").strip();
-        for (StartPermit how : StartPermit.values()) {
-            if (word(how).equals(first.split(" ", 2)[0])) {
-                return Optional.of(how);
+        for (StartPermit mode : StartPermit.values()) {
+            if (keyword(mode).equals(first.split(" ", 2)[0])) {
+                return Optional.of(mode);
             }
         }
         return Optional.empty();
     }
 
-    private static String holder(String pod) {
+    private static String podLine(String pod) {
         return "# pod " + pod;
     }
 
-    private static String word(StartPermit how) {
-        return how.name().toLowerCase(Locale.ROOT);
+    private static String keyword(StartPermit mode) {
+        return mode.name().toLowerCase(Locale.ROOT);
     }
 }

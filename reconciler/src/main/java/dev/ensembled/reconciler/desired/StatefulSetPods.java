@@ -70,7 +70,7 @@ public record StatefulSetPods(StatefulSet set) {
                 .toList();
     }
 
-    /** Returns the names of those PVCs. */
+    /** Returns the names of the pod's PVCs. */
     public List<String> claimNames(String pod) {
         return set.getSpec().getVolumeClaimTemplates().stream()
                 .map(template -> claimName(template, pod))

@@ -5,11 +5,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The passwords of ZooKeeper's user {@code super} for one ensemble, and their rotation. A server reads the digest when it
- * starts, so that a new password needs a restart of each server; until then the previous password is still in use.
+ * The passwords of an ensemble's ZooKeeper {@code super} user, and their rotation. A server reads the digest at
+ * startup, so it keeps using the previous password until it is restarted.
  *
- * @param password the password whose digest servers are given
- * @param previous the password before the last rotation, which servers that were not restarted since then accept
+ * @param password the password whose digest newly started servers get
+ * @param previous the password before the last rotation, which servers accept until they restart
  * @param rotation the value of {@code spec.credentials.rotation} for which the password was created
  */
 public record SuperCredentials(SuperPassword password, Optional<SuperPassword> previous, int rotation) {
@@ -18,7 +18,10 @@ public record SuperCredentials(SuperPassword password, Optional<SuperPassword> p
         return new SuperCredentials(SuperPassword.random(), Optional.empty(), rotation);
     }
 
-    /** Returns credentials with a new password if the requested rotation is a later one, or else these. */
+    /**
+     * Returns credentials with a new password if the requested rotation is higher than the current one; otherwise
+     * returns this.
+     */
     public SuperCredentials rotatedTo(int requested) {
         return rotation >= requested
                 ? this

@@ -27,8 +27,8 @@ public record SuperPassword(String text) {
     }
 
     /**
-     * Returns the password with which ensembled logs in by SASL, where servers require that. It follows from this password, so that both are
-     * rotated together. Servers have to know it, and neither this password nor its digest follows from it.
+     * Returns ensembled's SASL password, for servers that require SASL. It is derived from this password, so that both
+     * rotate together. Servers must know it, but cannot recover this password or its digest from it.
      */
     public String login() {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(hash("SHA-256", "sasl:" + text));

@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Merges one pod template over another as {@code kubectl apply} would: objects by field, lists of named elements by the
- * key that Kubernetes merges them by; tolerations and similar lists are appended, everything else is replaced. The keys
- * are those of {@code patchMergeKey} in the Kubernetes API.
+ * Merges one pod template over another, like {@code kubectl apply}. Objects are merged by field, and lists by their
+ * {@code patchMergeKey} in the Kubernetes API. Tolerations and similar lists are appended, and everything else is
+ * replaced.
  */
 final class TemplateMerge {
     private static final Map<String, String> KEYS = Map.ofEntries(

@@ -7,8 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A field of a pod template, such as {@code spec.containers[zookeeper].resources}: fields by name, elements of lists by
- * their name.
+ * The path of a field in a pod template, such as {@code spec.containers[zookeeper].resources}. List elements are
+ * selected by name.
  */
 record TemplatePath(List<String> steps) {
     private static final Pattern ELEMENT = Pattern.compile("(.*)\\[(.*)]");
