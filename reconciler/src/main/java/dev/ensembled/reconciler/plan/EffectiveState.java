@@ -12,21 +12,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * How the reported state of a running server differs from the spec, although its instance was created from the wanted
- * revision: for example an image whose content is another version than its tag says, or a configuration file that was
- * changed in place.
+ * Detects a running server whose reported state differs from the spec, although its instance has the desired revision.
+ * Examples are an image that contains a different version than its tag says, and a configuration file that was edited
+ * in place.
  */
 public final class EffectiveState {
-    /** Settings that a server reports as they were configured, and not as it computes them. */
+    /** Settings that a server reports exactly as configured, rather than as computed values. */
     private static final Set<String> COMPARED =
             Set.of("tickTime", "initLimit", "syncLimit", "maxClientCnxns", "minSessionTimeout", "maxSessionTimeout");
 
     private static final Pattern NUMBERS = Pattern.compile("^(\\d+\\.\\d+\\.\\d+)");
-    private static final Pattern SET = Pattern.compile("\\d{1,9}");
+    private static final Pattern PLAIN_NUMBER = Pattern.compile("\\d{1,9}");
 
     private EffectiveState() {}
 
-    /** Describes the difference for people; empty if there is none or the server does not serve. */
+    /** Describes the difference for the user; empty if there is none or the server does not serve. */
     public static Optional<String> drift(Desired desired, Member member) {
         return member.server().serving().flatMap(serving -> drift(desired, serving));
     }
@@ -34,16 +34,16 @@ public final class EffectiveState {
     private static Optional<String> drift(Desired desired, Server.Serving serving) {
         List<String> differences = new ArrayList<>();
         numbers(desired.spec().version())
-                .filter(wanted -> !wanted.equals(serving.version()))
-                .ifPresent(wanted -> differences.add("runs version " + serving.version() + " instead of " + wanted));
-        new TreeMap<>(desired.spec().config()).forEach((key, wanted) -> {
+                .filter(expected -> !expected.equals(serving.version()))
+                .ifPresent(expected -> differences.add("runs version " + serving.version() + " instead of " + expected));
+        new TreeMap<>(desired.spec().config()).forEach((key, expected) -> {
             String reported = serving.settings().get(key);
             boolean comparable = COMPARED.contains(key)
                     && reported != null
-                    && SET.matcher(wanted).matches()
-                    && SET.matcher(reported).matches();
-            if (comparable && Integer.parseInt(wanted) != Integer.parseInt(reported)) {
-                differences.add("has " + key + " " + reported + " instead of " + wanted);
+                    && PLAIN_NUMBER.matcher(expected).matches()
+                    && PLAIN_NUMBER.matcher(reported).matches();
+            if (comparable && Integer.parseInt(expected) != Integer.parseInt(reported)) {
+                differences.add("has " + key + " " + reported + " instead of " + expected);
             }
         });
         return differences.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", differences));

@@ -18,13 +18,13 @@ import java.util.Set;
 /**
  * Everything that has to change, in order.
  *
- * @param objects to apply or delete, in order
- * @param restarts outdated members: members that do not serve first, since replacing them costs nothing; then
- *     observers; then followers; the leader last, so that a roll changes the leader once
+ * @param objects the objects to apply or delete
+ * @param restarts the outdated members. Those that do not serve come first, because replacing them costs nothing.
+ *     Observers and followers are next. The leader is last, so that a rolling restart changes the leader only once.
  */
 public record Plan(List<ObjectState> objects, List<OutdatedMember> restarts) {
 
-    /** The order in which members are restarted: a smaller cost of its absence for the ensemble comes first. */
+    /** The restart order: members whose absence costs the ensemble least come first. */
     public static final Comparator<Member> BY_COST =
             Comparator.comparingInt(Plan::cost).thenComparingInt(Member::id);
 
@@ -39,7 +39,7 @@ public record Plan(List<ObjectState> objects, List<OutdatedMember> restarts) {
             reasons = List.copyOf(reasons);
         }
 
-        private boolean leadsWithOtherCredentials() {
+        private boolean leadsWithOldCredentials() {
             return member.leads() && (reasons.contains(RestartReason.CREDENTIALS_CHANGED) || isAdopted());
         }
 
@@ -49,20 +49,20 @@ public record Plan(List<ObjectState> objects, List<OutdatedMember> restarts) {
     }
 
     /**
-     * Returns the difference between desired and observed state. No member is outdated while the wanted revision is
-     * unknown. A member that is being removed is not restarted before, unless servers have to be restarted before any
-     * member can be removed.
+     * Returns the difference between the desired and the observed state. No member is outdated while the desired
+     * revision is unknown. A member that is being removed is not restarted first, unless the removal itself needs
+     * restarted servers.
      */
     public static Plan of(Desired desired, Observed observed) {
         List<ObjectState> objects =
                 observed.objects().stream().filter(ObjectState::isPending).toList();
         List<OutdatedMember> outdated = outdated(desired, observed);
-        Set<Integer> leaving = outdated.stream().anyMatch(one -> one.isAdopted() || one.leadsWithOtherCredentials())
+        Set<Integer> leaving = outdated.stream().anyMatch(entry -> entry.isAdopted() || entry.leadsWithOldCredentials())
                 ? membersOf(observed)
                 : Set.of();
         List<OutdatedMember> restarts = outdated.stream()
-                .filter(one -> desired.wants(one.member().id())
-                        || leaving.contains(one.member().id()))
+                .filter(entry -> desired.wants(entry.member().id())
+                        || leaving.contains(entry.member().id()))
                 .toList();
         return new Plan(objects, restarts);
     }
@@ -83,14 +83,14 @@ public record Plan(List<ObjectState> objects, List<OutdatedMember> restarts) {
     }
 
     /**
-     * Whether the leader was started with other credentials of the super user than servers get now, or by a former owner. It may not know any
-     * password that ensembled has, and then accepts no reconfiguration before its restart.
+     * Whether the leader was started with outdated super user credentials, or by a previous owner. Such a leader may
+     * not know any of ensembled's passwords, and then rejects every reconfiguration until it is restarted.
      */
     public boolean leaderHasOtherCredentials() {
-        return restarts.stream().anyMatch(OutdatedMember::leadsWithOtherCredentials);
+        return restarts.stream().anyMatch(OutdatedMember::leadsWithOldCredentials);
     }
 
-    /** Whether any server is still the one that the former owner of an adopted ensemble started. */
+    /** Whether any server of an adopted ensemble was started by its previous owner and has not been restarted since. */
     public boolean hasServersOfFormerOwner() {
         return restarts.stream().anyMatch(OutdatedMember::isAdopted);
     }

@@ -11,19 +11,22 @@ public enum RestartReason {
     CLIENT_TLS_CHANGED("client-tls", "TLS for clients changed"),
     USERS_CHANGED("users", "users or their passwords changed"),
     POD_TEMPLATE_CHANGED("template", "pod template changed"),
-    /** Its instance has none of the marks of ensembled. */
+    /** The instance has none of ensembled's aspect annotations. */
     ADOPTED("", "created by the previous owner of the ensemble"),
     /** The running server differs from the revision of its instance. */
     EFFECTIVE_STATE_DRIFTED("", "effective state differs from the spec"),
-    /** Its file system grows only with a restart. */
+    /** The file system expands only on a restart. */
     VOLUME_GROWS("", "volume expansion requires a restart"),
-    /** Its disk was refused although it has a start permit: only another instance can get a new one. */
+    /**
+     * The start script rejected the disk although the instance has a start permit. Only a new instance can get a new
+     * permit.
+     */
     DISK_REFUSED("", "disk refused, and the start permit is already used"),
-    /** It shares its node or zone with too many voters, and can run elsewhere. */
+    /** The member shares its node or zone with too many voters, and can run elsewhere. */
     REBALANCE("", "spreading the voters over nodes and zones"),
-    /** Its process runs and does nothing, so the other members have dropped it. */
+    /** The process is running but does nothing, so the other members have dropped it. */
     HUNG("", "its server is hung"),
-    /** ZOOKEEPER-4708: it has led since a reconfiguration, and commits nothing. */
+    /** ZOOKEEPER-4708: the member has been the leader since a reconfiguration, and commits nothing. */
     LEADER_COMMITS_NOTHING("", "has led since a reconfiguration and commits nothing (ZOOKEEPER-4708)");
 
     private final String aspect;
@@ -34,12 +37,12 @@ public enum RestartReason {
         this.text = text;
     }
 
-    /** The aspect of a revision whose change is this reason; empty if the reason is not about a revision. */
+    /** The aspect whose change causes this restart; empty if the reason is unrelated to the revision. */
     public String aspect() {
         return aspect;
     }
 
-    /** The reason for people, continuing "member 1 is outdated: ". */
+    /** The reason as shown to the user, after "member 1 is outdated: ". */
     public String text() {
         return text;
     }
