@@ -20,30 +20,30 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Decides what a commit changes. It has no side effects; one instance decides about one commit.
+ * Decides what a commit changes, without side effects. Each instance handles one commit.
  *
  * <ol>
- *   <li>An ensemble that another source or installation accepted is left alone. If a file of this source defines it
- *       nevertheless, that is a violation until it is handed over, see {@link Origin}.
- *   <li>An ensemble that files of several sources define is held by the source that accepted it, and accepted by none of
- *       them if it is new.
- *   <li>An ensemble whose spec loses a setting that its data needs is held.
- *   <li>A stored ensemble whose id appears in a refused document is held, wherever that document is.
- *   <li>An ensemble that a file defines is accepted if its spec, path or source differs from what is stored, if it was
- *       held or orphaned, or if the stored resource was edited. The recorded commit is the last commit that changed the
- *       spec or its path, so that a push that does not concern an ensemble writes nothing for it.
- *   <li>An ensemble that no file defines is left alone, unless it came from a Git source; {@link RemovedEnsembles} decides
- *       what happens to it.
- *   <li>Before an ensemble is removed, the whole commit is searched for leftovers of it; if there are any, it is held
- *       instead.
- *   <li>The removal of several ensembles by one commit, and any removal by a source that changed, waits for a confirmation,
- *       see {@link RemovalConfirmation}.
+ *   <li>An ensemble that belongs to a different source or installation is left alone. If this source defines it too,
+ *       that is a validation error until the ensemble is handed over (see {@link Origin}).
+ *   <li>An ensemble that several sources define is held by the source that accepted it. If it is new, no source accepts
+ *       it.
+ *   <li>An ensemble is held if its new spec drops a setting that its data needs.
+ *   <li>A stored ensemble is held if any rejected document names it.
+ *   <li>An ensemble that a file defines is accepted if its spec, path or source has changed, if it was held or
+ *       orphaned, or if the stored resource was edited. The recorded commit is the last one that changed the spec or
+ *       its path, so an unrelated push causes no write.
+ *   <li>An ensemble that no file defines is left alone unless it came from a Git source. In that case {@link
+ *       RemovedEnsembles} decides.
+ *   <li>Before an ensemble is removed, the whole commit is searched for leftovers of its definition. If there are any,
+ *       it is held instead.
+ *   <li>A removal needs a confirmation if the commit removes several ensembles, or if the source has changed (see
+ *       {@link RemovalConfirmation}).
  * </ol>
  */
 public final class Acceptance {
     private final Commit commit;
     private final ParsedCommit parsed;
-    private final Map<EnsembleId, StoredEnsemble> known = new TreeMap<>();
+    private final Map<EnsembleId, StoredEnsemble> storedById = new TreeMap<>();
     private final Map<EnsembleId, Found> found = new TreeMap<>();
     private final List<Violation> violations = new ArrayList<>();
     private boolean contested;
@@ -51,8 +51,8 @@ public final class Acceptance {
     private Acceptance(Commit commit, ParsedCommit parsed, Collection<StoredEnsemble> stored) {
         this.commit = commit;
         this.parsed = parsed;
-        stored.forEach(one -> known.put(one.id(), one));
-        parsed.ensembles().forEach(one -> found.putIfAbsent(one.id(), one));
+        stored.forEach(ensemble -> storedById.put(ensemble.id(), ensemble));
+        parsed.ensembles().forEach(ensemble -> found.putIfAbsent(ensemble.id(), ensemble));
         parsed.invalid().forEach(found::remove);
     }
 
@@ -62,11 +62,11 @@ public final class Acceptance {
     }
 
     private AcceptanceResult decide(Leftovers leftovers) {
-        RemovedEnsembles undefined = new RemovedEnsembles(commit, parsed, found, known);
+        RemovedEnsembles undefined = new RemovedEnsembles(commit, parsed, found, storedById);
         Map<EnsembleId, Verdict> verdicts = new TreeMap<>();
-        known.forEach((id, one) -> {
+        storedById.forEach((id, ensemble) -> {
             if (!found.containsKey(id)) {
-                undefined.of(one).ifPresent(verdict -> verdicts.put(id, verdict));
+                undefined.of(ensemble).ifPresent(verdict -> verdicts.put(id, verdict));
             }
         });
         List<Leftover> removed = verdicts.values().stream()
@@ -74,21 +74,21 @@ public final class Acceptance {
                 .map(verdict -> new Leftover(
                         verdict.change().id(), verdict.change().source().path()))
                 .toList();
-        Map<EnsembleId, Violation> left = removed.isEmpty() ? Map.of() : leftovers.find(removed);
-        RemovalConfirmation confirmation = new RemovalConfirmation(commit, known, verdicts, left.keySet());
-        left.forEach((id, why) -> verdicts.computeIfPresent(id, (same, verdict) -> verdict.held(why)));
-        verdicts.replaceAll((id, verdict) -> undefined.postponed(confirmation.confirmed(verdict)));
-        return decided(verdicts.values());
+        Map<EnsembleId, Violation> withLeftovers = removed.isEmpty() ? Map.of() : leftovers.find(removed);
+        RemovalConfirmation confirmation = new RemovalConfirmation(commit, storedById, verdicts, withLeftovers.keySet());
+        withLeftovers.forEach((id, why) -> verdicts.computeIfPresent(id, (unused, verdict) -> verdict.held(why)));
+        verdicts.replaceAll((id, verdict) -> undefined.postponed(confirmation.requireConfirmation(verdict)));
+        return toResult(verdicts.values());
     }
 
-    private AcceptanceResult decided(Collection<Verdict> verdicts) {
+    private AcceptanceResult toResult(Collection<Verdict> verdicts) {
         verdicts.forEach(verdict -> {
             verdict.because().ifPresent(violations::add);
             verdict.renamed().ifPresent(found::remove);
         });
         List<Change> changes = new ArrayList<>();
         found.forEach(
-                (id, file) -> accepted(file, Optional.ofNullable(known.get(id))).ifPresent(changes::add));
+                (id, file) -> accepted(file, Optional.ofNullable(storedById.get(id))).ifPresent(changes::add));
         verdicts.stream().map(Verdict::change).filter(this::differsFromStored).forEach(changes::add);
         changes.sort(Comparator.<Change, Boolean>comparing(change -> change instanceof Remove)
                 .thenComparing(Change::id));
@@ -98,7 +98,7 @@ public final class Acceptance {
 
     private boolean differsFromStored(Change change) {
         return change instanceof Remove
-                || !known.get(change.id())
+                || !storedById.get(change.id())
                         .source()
                         .filter(change.source()::equals)
                         .isPresent();
@@ -120,11 +120,11 @@ public final class Acceptance {
         if (elsewhere.isPresent()) {
             return contended(file, before, elsewhere.get());
         }
-        Optional<String> needed = stored.filter(one -> !one.edited())
-                .flatMap(one -> DataSettings.removed(
-                        DataSettings.of(one.spec()), file.resource().getSpec()));
-        if (needed.isPresent()) {
-            return held(file, before, "spec.config." + needed.get(), SourceMessages.neededByData(needed.get()));
+        Optional<String> removedSetting = stored.filter(ensemble -> !ensemble.edited())
+                .flatMap(ensemble -> DataSettings.removed(
+                        DataSettings.of(ensemble.spec()), file.resource().getSpec()));
+        if (removedSetting.isPresent()) {
+            return held(file, before, "spec.config." + removedSetting.get(), SourceMessages.neededByData(removedSetting.get()));
         }
         boolean sameSource = before.filter(commit.origin()::isOf).isPresent();
         boolean sameSpec = stored.isPresent()
@@ -146,7 +146,10 @@ public final class Acceptance {
         return Optional.of(new Accept(file.resource(), after));
     }
 
-    /** Another source defines the ensemble, too: the last good spec of the source that accepted it stays in force. */
+    /**
+     * Handles an ensemble that a second source also defines. The last good spec from the source that accepted it stays
+     * in force.
+     */
     private Optional<Change> contended(Found file, Optional<SourceStatus> before, Definition elsewhere) {
         return held(
                 file,
@@ -156,19 +159,19 @@ public final class Acceptance {
                         file,
                         commit.origin(),
                         elsewhere,
-                        before.filter(this::isHeldByUs).isPresent()));
+                        before.filter(this::isOwnedByUs).isPresent()));
     }
 
     private Optional<Change> held(Found file, Optional<SourceStatus> before, String field, String message) {
         Violation why = new Violation(file.path(), 1, 1, field, message);
         violations.add(why);
-        return before.filter(this::isHeldByUs)
+        return before.filter(this::isOwnedByUs)
                 .map(source -> source.with(SourceState.Held.name(), SourceMessages.held(why)))
                 .filter(held -> !before.get().equals(held))
                 .map(held -> new Change.Hold(file.id(), held));
     }
 
-    private boolean isHeldByUs(SourceStatus before) {
+    private boolean isOwnedByUs(SourceStatus before) {
         return !commit.origin().isOfAnother(before)
                 && !commit.origin().isReleased(before)
                 && !SourceState.Orphaned.name().equals(before.state());

@@ -4,12 +4,12 @@ import dev.ensembled.reconciler.spec.validation.Violation;
 import java.util.List;
 
 /**
- * The changes and violations that result from a commit.
+ * The changes and validation errors that result from a commit.
  *
- * @param changes ordered by id, removals last; a change that would change nothing is left out
- * @param violations the violations of the commit as a whole, in addition to those of each file by itself
- * @param contested whether an ensemble that this source defines belongs to another source or installation, and may be handed over
- *     at any time
+ * @param changes ordered by id, removals last; no-ops are left out
+ * @param violations the errors of the commit as a whole, in addition to those of the individual files
+ * @param contested whether this source defines an ensemble that belongs to a different source or installation, which
+ *     may hand it over at any time
  */
 public record AcceptanceResult(List<Change> changes, List<Violation> violations, boolean contested) {
     public AcceptanceResult {

@@ -8,13 +8,12 @@ import dev.ensembled.reconciler.spec.model.ZooKeeperEnsemble;
 public sealed interface Change {
     EnsembleId id();
 
-    /** The recorded source once the change is made. */
+    /** The source status to record with the change. */
     SourceStatus source();
 
-    /** Calls the method of the visitor for this kind of change. */
     <T> T accept(Visitor<T> visitor);
 
-    /** What is done for each kind of change. */
+    /** Handles each kind of change. */
     interface Visitor<T> {
         T visit(Accept change);
 
@@ -56,7 +55,7 @@ public sealed interface Change {
         }
     }
 
-    /** The file is gone, and the spec says that the ensemble is then deleted. */
+    /** The file is gone, and the deletion policy is {@code Delete}. */
     record Remove(EnsembleId id, SourceStatus source) implements Change {
         @Override
         public <T> T accept(Visitor<T> visitor) {
@@ -64,7 +63,7 @@ public sealed interface Change {
         }
     }
 
-    /** The file is gone, and the ensemble stays as it is until a person confirms that. */
+    /** The file is gone, and the ensemble stays unchanged until the user confirms the removal. */
     record AwaitRemoval(EnsembleId id, SourceStatus source) implements Change {
         @Override
         public <T> T accept(Visitor<T> visitor) {

@@ -6,10 +6,10 @@ import java.util.Set;
 /**
  * The commit whose specs are to be accepted.
  *
- * @param id its full id
- * @param origin where it comes from
- * @param unread directories in it that were not read: submodules and symbolic links
- * @param context what the source must consider beside this commit
+ * @param id the full commit id
+ * @param origin where the commit comes from
+ * @param unread the directories that were not read: submodules and symbolic links
+ * @param context what the source must consider besides this commit
  */
 public record Commit(String id, Origin origin, Set<String> unread, SourceContext context) {
     public Commit {
@@ -19,7 +19,7 @@ public record Commit(String id, Origin origin, Set<String> unread, SourceContext
         Objects.requireNonNull(context, "context");
     }
 
-    /** A commit of a source that nothing else limits. */
+    /** Creates a commit of a source without restrictions or competing sources. */
     public Commit(String id, Origin origin, Set<String> unread) {
         this(id, origin, unread, SourceContext.NONE);
     }

@@ -3,11 +3,11 @@ package dev.ensembled.reconciler.accept;
 import java.util.Objects;
 
 /**
- * An ensemble that the files of another source of the same installation name.
+ * The definition of an ensemble in a different source of the same installation.
  *
  * @param source the name of that source
  * @param origin its repository, directory and branch
- * @param path the file; empty if it is not known, because the document was refused
+ * @param path the file; empty if it is unknown because the document was rejected
  * @param valid whether the document is valid; only a valid document competes for the ensemble
  */
 public record Definition(String source, String origin, String path, boolean valid) {

@@ -7,12 +7,12 @@ import java.util.Collection;
 import java.util.Map;
 
 /**
- * Searches all files of the commit, whatever their names, for leftovers. It is called only when an ensemble would be
- * removed.
+ * Searches all files of the commit, whatever their names, for leftovers of an ensemble's definition. Called only when
+ * an ensemble would be removed.
  */
 @FunctionalInterface
 public interface Leftovers {
 
-    /** Returns the leftovers of these ensembles; without an entry for an ensemble of which nothing is left. */
-    Map<EnsembleId, Violation> find(Collection<Leftover> gone);
+    /** Returns a validation error for each of the given ensembles that has leftovers. */
+    Map<EnsembleId, Violation> find(Collection<Leftover> removed);
 }

@@ -6,15 +6,15 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Where a commit comes from, and which source of which installation follows it. It is recorded with each ensemble,
- * because the absence of an ensemble from a source means nothing if the ensemble came from another source.
+ * Where a commit comes from, and which source of which installation follows it. The origin is recorded with each
+ * ensemble, because only the ensemble's own source can remove it by no longer defining it.
  *
- * @param source the repository, directory and branch in one line; contains no secret, and stays the same when
- *     credentials change
- * @param installation the installation, under a name that it keeps over restarts and that no other installation on the
- *     same store has
- * @param name the name of the source in its installation
- * @param others the other sources that the installation follows, by name: repository, directory and branch of each
+ * @param source the repository, directory and branch in one line; contains no secret, and does not change with the
+ *     credentials
+ * @param installation the installation's name, which survives restarts and is unique among the installations that share
+ *     a store
+ * @param name the name of the source within its installation
+ * @param others the repository, directory and branch of each other source of the installation, by name
  */
 public record Origin(String source, String installation, String name, Map<String, String> others) {
     /** The name of the source that is configured by environment variables. */
@@ -29,61 +29,61 @@ public record Origin(String source, String installation, String name, Map<String
         others = Map.copyOf(others);
     }
 
-    /** The only source of an installation. */
+    /** Creates the origin for an installation's only source. */
     public Origin(String source, String installation) {
         this(source, installation, DEFAULT_NAME, Map.of());
     }
 
-    /** The identity of the source that is recorded: the installation, and the name of the source unless it is the default. */
+    /** The owner to record: the installation, plus the name of the source unless it is the default source. */
     public String owner() {
         return owner(installation, name);
     }
 
-    /** The identity that is recorded for a source of an installation. */
+    /** Returns the owner to record for a source of an installation. */
     public static String owner(String installation, String name) {
         return name.equals(DEFAULT_NAME) ? installation : installation + SEPARATOR + name;
     }
 
     /** Whether this is the recorded source. */
-    boolean isOf(SourceStatus record) {
-        return source.equals(record.origin());
+    boolean isOf(SourceStatus status) {
+        return source.equals(status.origin());
     }
 
     /**
-     * Whether the ensemble belongs to another installation, or to another source of this installation. An ensemble that
-     * this source accepted from another repository is ours: the source was reconfigured. So is an ensemble of a source that
-     * the installation does not follow any longer.
+     * Whether the ensemble belongs to a different installation, or to a different source of this installation. An
+     * ensemble is still ours if this source accepted it before being pointed at a new repository, or if its source is
+     * no longer configured.
      */
-    public boolean isOfAnother(SourceStatus record) {
-        if (record.origin() == null) {
+    public boolean isOfAnother(SourceStatus status) {
+        if (status.origin() == null) {
             return others.containsKey(DEFAULT_NAME);
         }
-        if (isOf(record)) {
+        if (isOf(status)) {
             return false;
         }
-        Optional<String> recorded = recordedName(record);
-        return recorded.isEmpty() || others.containsValue(record.origin()) || others.containsKey(recorded.get());
+        Optional<String> recorded = recordedName(status);
+        return recorded.isEmpty() || others.containsValue(status.origin()) || others.containsKey(recorded.get());
     }
 
-    /** Whether a source of this installation accepted the ensemble that the installation does not follow any longer. */
-    boolean isReleased(SourceStatus record) {
-        return record.origin() != null
-                && !isOf(record)
-                && !isOfAnother(record)
-                && !recordedName(record).equals(Optional.of(name));
+    /** Whether the ensemble was accepted by a source of this installation that is no longer configured. */
+    boolean isReleased(SourceStatus status) {
+        return status.origin() != null
+                && !isOf(status)
+                && !isOfAnother(status)
+                && !recordedName(status).equals(Optional.of(name));
     }
 
     /** Whether a source of this installation accepted the ensemble. */
-    boolean isOfInstallation(SourceStatus record) {
-        return recordedName(record).isPresent();
+    boolean isOfInstallation(SourceStatus status) {
+        return recordedName(status).isPresent();
     }
 
     /** The name of the source that accepted the ensemble; empty if another installation accepted it. */
-    Optional<String> recordedName(SourceStatus record) {
-        if (installation.equals(record.installation())) {
+    Optional<String> recordedName(SourceStatus status) {
+        if (installation.equals(status.installation())) {
             return Optional.of(DEFAULT_NAME);
         }
-        return Optional.ofNullable(record.installation())
+        return Optional.ofNullable(status.installation())
                 .filter(owner -> owner.startsWith(installation + SEPARATOR))
                 .map(owner -> owner.substring(installation.length() + SEPARATOR.length()));
     }

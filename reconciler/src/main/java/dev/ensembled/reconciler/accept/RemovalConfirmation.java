@@ -13,47 +13,48 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Holds removals back until a person confirms them: of several ensembles by one commit, and by a source that changed. To
- * orphan an ensemble counts as a removal, since an orphan is no longer restored from Git, its deletion policy applies when its
- * resource is deleted, and another installation may take it over.
+ * Blocks risky removals until the user confirms them: when one commit removes several ensembles, or when the source has
+ * changed. Orphaning counts as a removal, because an orphan is no longer restored from Git, its deletion policy applies
+ * when its resource is deleted, and a different installation may take it over.
  *
  * <ul>
- *   <li>A removal stays bound to the commit that it waits for, whatever is pushed afterwards, until a file defines the ensemble
- *       again: the confirmation of one removal never confirms a later one.
- *   <li>A removal that would only orphan, and later would delete, is bound to the later commit: a person has not confirmed a
- *       deletion before the status names it.
- *   <li>An orphan is not deleted by a later commit without a confirmation: its status said that it keeps running.
- *   <li>Otherwise, the removal of one ensemble by one commit does not wait, even while others wait.
+ *   <li>A pending removal stays bound to its commit, whatever is pushed later, until a file defines the ensemble again.
+ *       Confirming one removal therefore never confirms a later one.
+ *   <li>If a pending removal changes from orphaning to deleting, it is bound to the later commit. The user cannot
+ *       confirm a deletion before the status announces it.
+ *   <li>A later commit deletes an orphan only after a confirmation, because the status promised that it keeps running.
+ *   <li>Otherwise, a commit that removes a single ensemble needs no confirmation, even while other removals are
+ *       pending.
  * </ul>
  */
 final class RemovalConfirmation {
     private final Commit commit;
-    private final Map<EnsembleId, StoredEnsemble> known;
-    private final int removed;
+    private final Map<EnsembleId, StoredEnsemble> storedById;
+    private final int removedCount;
 
     /**
-     * Counts what the commit removes.
+     * Counts the ensembles that the commit removes.
      *
-     * @param verdicts before the search for leftovers
-     * @param leftovers the ensembles that leftovers hold: the commit removes their definition nevertheless, unless an earlier
-     *     commit did
+     * @param verdicts the verdicts before the search for leftovers
+     * @param leftovers the ensembles that are held because of leftovers; they still count, unless an earlier commit
+     *     removed their definition
      */
     RemovalConfirmation(
             Commit commit,
-            Map<EnsembleId, StoredEnsemble> known,
+            Map<EnsembleId, StoredEnsemble> storedById,
             Map<EnsembleId, Verdict> verdicts,
             Set<EnsembleId> leftovers) {
         this.commit = commit;
-        this.known = known;
-        this.removed = (int) verdicts.values().stream()
+        this.storedById = storedById;
+        this.removedCount = (int) verdicts.values().stream()
                 .map(Verdict::change)
                 .filter(change -> removes(change) && !waitsForAnotherCommit(before(change)))
-                .filter(change -> !leftovers.contains(change.id()) || is(before(change), SourceState.Synced))
+                .filter(change -> !leftovers.contains(change.id()) || hasState(before(change), SourceState.Synced))
                 .count();
     }
 
-    /** Returns the verdict, or in its place one that waits for a confirmation. */
-    Verdict confirmed(Verdict verdict) {
+    /** Returns the verdict, or {@link AwaitRemoval} instead if it needs a confirmation. */
+    Verdict requireConfirmation(Verdict verdict) {
         Change change = verdict.change();
         if (!removes(change)) {
             return verdict;
@@ -61,16 +62,16 @@ final class RemovalConfirmation {
         SourceStatus before = before(change);
         boolean otherSource = isOfOtherSource(before);
         PendingRemoval removal = removal(before, change instanceof Remove);
-        boolean isConfirmed = known.get(change.id())
+        boolean isConfirmed = storedById.get(change.id())
                 .requests()
                 .confirmedRemoval()
                 .filter(removal.commit()::equals)
                 .isPresent();
-        boolean deletesOrphan = change instanceof Remove && is(before, SourceState.Orphaned);
-        boolean waits = is(before, SourceState.RemovalPending) || deletesOrphan || removed > 1 || otherSource;
-        // A deletion may fail after its state was stored; what was decided then is not asked again
-        boolean begun = is(before, SourceState.Removed);
-        return !waits || isConfirmed || begun
+        boolean deletesOrphan = change instanceof Remove && hasState(before, SourceState.Orphaned);
+        boolean needsConfirmation = hasState(before, SourceState.RemovalPending) || deletesOrphan || removedCount > 1 || otherSource;
+        // A deletion may fail after its state was stored. The retry needs no new confirmation.
+        boolean alreadyStarted = hasState(before, SourceState.Removed);
+        return !needsConfirmation || isConfirmed || alreadyStarted
                 ? verdict
                 : Verdict.of(new AwaitRemoval(
                         change.id(),
@@ -84,7 +85,7 @@ final class RemovalConfirmation {
 
     private PendingRemoval removal(SourceStatus before, boolean deletes) {
         Optional<PendingRemoval> pending = Optional.ofNullable(before.removal());
-        int ensembles = pending.map(PendingRemoval::ensembles).orElse(Math.max(1, removed));
+        int ensembles = pending.map(PendingRemoval::ensembles).orElse(Math.max(1, removedCount));
         return pending.filter(waiting -> waiting.deletes() || !deletes)
                 .map(waiting -> new PendingRemoval(waiting.commit(), ensembles, deletes))
                 .orElseGet(() -> new PendingRemoval(commit.id(), ensembles, deletes));
@@ -94,9 +95,12 @@ final class RemovalConfirmation {
         return change instanceof Remove || (change instanceof Orphan && !SourceState.isReleased(before(change)));
     }
 
-    /** What waits for this commit still counts: the rest of its removals may not have been stored yet. */
+    /**
+     * Removals that are pending for this same commit still count, because its other removals may not have been stored
+     * yet.
+     */
     private boolean waitsForAnotherCommit(SourceStatus before) {
-        return is(before, SourceState.RemovalPending)
+        return hasState(before, SourceState.RemovalPending)
                 && before.removal() != null
                 && !commit.id().equals(before.removal().commit());
     }
@@ -106,10 +110,10 @@ final class RemovalConfirmation {
     }
 
     private SourceStatus before(Change change) {
-        return known.get(change.id()).source().orElseThrow();
+        return storedById.get(change.id()).source().orElseThrow();
     }
 
-    private static boolean is(SourceStatus before, SourceState state) {
+    private static boolean hasState(SourceStatus before, SourceState state) {
         return state.name().equals(before.state());
     }
 }

@@ -17,8 +17,8 @@ final class RemovalMessages {
         return "Commit " + shortened(removal.commit()) + " removes " + id + also + ". " + instructions(id, removal);
     }
 
-    static String otherSource(EnsembleId id, SourceStatus record, Origin origin, PendingRemoval removal) {
-        return "It was accepted from " + record.origin() + ", and ensembled now follows " + origin.source()
+    static String otherSource(EnsembleId id, SourceStatus status, Origin origin, PendingRemoval removal) {
+        return "It was accepted from " + status.origin() + ", and ensembled now follows " + origin.source()
                 + ": commit " + shortened(removal.commit()) + " does not define it. " + instructions(id, removal);
     }
 

@@ -16,17 +16,16 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Decides what happens to an ensemble that no valid file defines. The first rule that applies decides:
+ * Decides what happens to an ensemble that no valid file defines. The first matching rule wins:
  *
  * <ol>
- *   <li>nothing, if it did not come from a Git source, or belongs to another source or installation;
- *   <li>held, if a source accepted it that the installation does not follow any longer, and this source may touch its
- *       namespace;
- *   <li>held, if a refused document names it, or its file has violations or cannot be read;
- *   <li>orphaned, if it came from another source than this one;
+ *   <li>nothing, if it did not come from a Git source, or belongs to a different source or installation;
+ *   <li>held, if its source is no longer configured, and this source may manage its namespace;
+ *   <li>held, if a rejected document names it, or its file is invalid or unreadable;
+ *   <li>orphaned, if it came from a different source;
  *   <li>held, if its file exists and has content, but defines no ensemble;
- *   <li>held, if its file names no namespace, and defines it in another one instead;
- *   <li>held, if its spec says {@code deletionPolicy: Delete} and the commit defines it under another name instead;
+ *   <li>held, if its file names no namespace and now resolves to a different one;
+ *   <li>held, if its spec says {@code deletionPolicy: Delete} and the commit renames it;
  *   <li>orphaned, if its spec does not say {@code deletionPolicy: Delete}, or if there is a {@link #reasonNotToRemove
  *       reason not to remove it};
  *   <li>removed, but {@link #postponed not before} all other sources have been read.
@@ -36,13 +35,13 @@ final class RemovedEnsembles {
     private final Commit commit;
     private final ParsedCommit parsed;
     private final Map<EnsembleId, Found> found;
-    private final Map<EnsembleId, StoredEnsemble> known;
+    private final Map<EnsembleId, StoredEnsemble> storedById;
 
     /**
      * The decision about one ensemble.
      *
-     * @param because the violation of the commit, if that is the reason and the file by itself has no violation
-     * @param renamed the ensemble that is not accepted either for that reason
+     * @param because the commit-level validation error that caused the verdict, if the file itself has none
+     * @param renamed the replacement ensemble, which is not accepted either
      */
     record Verdict(Change change, Optional<Violation> because, Optional<EnsembleId> renamed) {
         static Verdict of(Change change) {
@@ -67,11 +66,11 @@ final class RemovedEnsembles {
     }
 
     RemovedEnsembles(
-            Commit commit, ParsedCommit parsed, Map<EnsembleId, Found> found, Map<EnsembleId, StoredEnsemble> known) {
+            Commit commit, ParsedCommit parsed, Map<EnsembleId, Found> found, Map<EnsembleId, StoredEnsemble> storedById) {
         this.commit = commit;
         this.parsed = parsed;
         this.found = found;
-        this.known = known;
+        this.storedById = storedById;
     }
 
     Optional<Verdict> of(StoredEnsemble stored) {
@@ -82,7 +81,10 @@ final class RemovedEnsembles {
                         : Optional.of(verdict(stored, before)));
     }
 
-    /** Every source decides the same, so that their order does not matter. */
+    /**
+     * Handles an ensemble whose source is no longer configured. All sources reach the same verdict, so their order does
+     * not matter.
+     */
     private Optional<Verdict> released(StoredEnsemble stored, SourceStatus before) {
         return commit.context().mayTouch(stored.id())
                         && !SourceState.Orphaned.name().equals(before.state())
@@ -109,13 +111,13 @@ final class RemovedEnsembles {
     }
 
     /**
-     * The file exists, but its content is no ensemble: for example a Git LFS pointer, an encrypted text, a template or
-     * a list.
+     * Holds the ensemble if its file has content but defines no ensemble: for example a Git LFS pointer, encrypted
+     * text, a template or a list.
      */
     private Optional<Verdict> noEnsemble(StoredEnsemble stored, SourceStatus before) {
         String path = before.path();
         boolean hasContent = parsed.files().getOrDefault(path, false);
-        boolean defines = parsed.ensembles().stream().anyMatch(one -> one.path().equals(path));
+        boolean defines = parsed.ensembles().stream().anyMatch(candidate -> candidate.path().equals(path));
         return hasContent && !defines
                 ? Optional.of(Verdict.held(
                         stored.id(), before, new Violation(path, 1, 1, "", SourceMessages.noEnsemble(stored.id()))))
@@ -123,8 +125,8 @@ final class RemovedEnsembles {
     }
 
     /**
-     * The default namespace of the installation is another one. Nobody decided to replace the ensemble by an empty one, and
-     * no plan of a push shows it.
+     * Holds the ensemble if the installation's default namespace has changed. Nobody intended to replace the ensemble
+     * with an empty one, and no plan would have shown it.
      */
     private Optional<Verdict> otherNamespace(StoredEnsemble stored, SourceStatus before) {
         if (SourceState.isReleased(before)) {
@@ -132,35 +134,35 @@ final class RemovedEnsembles {
         }
         return found.values().stream()
                 .filter(Found::inDefaultNamespace)
-                .filter(one -> one.path().equals(before.path())
-                        && one.id().name().equals(stored.id().name()))
-                .filter(one -> isNew(one.id()))
+                .filter(candidate -> candidate.path().equals(before.path())
+                        && candidate.id().name().equals(stored.id().name()))
+                .filter(candidate -> isNew(candidate.id()))
                 .findFirst()
-                .map(one -> replaced(stored, before, one, SourceMessages.otherNamespace(stored.id(), one.id())));
+                .map(candidate -> replaced(stored, before, candidate, SourceMessages.otherNamespace(stored.id(), candidate.id())));
     }
 
     private Optional<Verdict> renamed(StoredEnsemble stored, SourceStatus before) {
-        boolean begun = SourceState.Removed.name().equals(before.state());
-        if (begun || stored.spec().deletionPolicy() != DeletionPolicy.Delete) {
+        boolean alreadyStarted = SourceState.Removed.name().equals(before.state());
+        if (alreadyStarted || stored.spec().deletionPolicy() != DeletionPolicy.Delete) {
             return Optional.empty();
         }
         return found.values().stream()
-                .filter(one -> one.path().equals(before.path())
-                        || one.id().name().equals(stored.id().name()))
-                .filter(one -> isNew(one.id()))
+                .filter(candidate -> candidate.path().equals(before.path())
+                        || candidate.id().name().equals(stored.id().name()))
+                .filter(candidate -> isNew(candidate.id()))
                 .findFirst()
-                .map(one ->
-                        replaced(stored, before, one, SourceMessages.renamed(stored.id(), before.path(), one.id())));
+                .map(candidate ->
+                        replaced(stored, before, candidate, SourceMessages.renamed(stored.id(), before.path(), candidate.id())));
     }
 
-    /** Holds the ensemble, and does not accept the one that would replace it. */
-    private static Verdict replaced(StoredEnsemble stored, SourceStatus before, Found by, String why) {
-        return Verdict.held(stored.id(), before, new Violation(by.path(), 1, 1, "metadata", why))
-                .renamed(by.id());
+    /** Holds the ensemble, and rejects its replacement. */
+    private static Verdict replaced(StoredEnsemble stored, SourceStatus before, Found replacement, String why) {
+        return Verdict.held(stored.id(), before, new Violation(replacement.path(), 1, 1, "metadata", why))
+                .renamed(replacement.id());
     }
 
     private boolean isNew(EnsembleId id) {
-        return Optional.ofNullable(known.get(id))
+        return Optional.ofNullable(storedById.get(id))
                 .flatMap(StoredEnsemble::source)
                 .filter(source -> commit.origin().isOf(source) && !SourceState.isReleased(source))
                 .isEmpty();
@@ -172,7 +174,7 @@ final class RemovedEnsembles {
             return orphan(stored, before, SourceMessages.noLongerDefined(stored.id(), path));
         }
         if (SourceState.isReleased(before) && !unreadSources().isEmpty()) {
-            // What keeps running must still do so when all sources have been read
+            // An orphan that is running now must still be running once all sources have been read.
             return Verdict.of(new Hold(stored.id(), before));
         }
         return reasonNotToRemove(stored, before)
@@ -183,17 +185,17 @@ final class RemovedEnsembles {
     }
 
     /**
-     * Postpones a deletion while another source, which may define the ensemble, has not been read. This comes after the removals of
-     * the commit were counted: otherwise they would pass one by one, without their confirmation.
+     * Postpones a deletion until all other sources have been read, because one of them may define the ensemble. Call
+     * this after counting the commit's removals; otherwise they would pass one by one, without a confirmation.
      */
     Verdict postponed(Verdict verdict) {
         Set<String> unread = unreadSources();
         if (unread.isEmpty() || !(verdict.change() instanceof Remove removal)) {
             return verdict;
         }
-        StoredEnsemble stored = known.get(removal.id());
+        StoredEnsemble stored = storedById.get(removal.id());
         SourceStatus before = stored.source().orElseThrow();
-        // A confirmation holds only as long as the status names its removal
+        // A confirmation is valid only while the status names its removal, so keep the status.
         return SourceState.RemovalPending.name().equals(before.state())
                 ? Verdict.of(new Hold(stored.id(), before))
                 : hold(stored, before, SourceMessages.unread(stored.id(), before.path(), unread));
@@ -206,9 +208,8 @@ final class RemovedEnsembles {
     }
 
     /**
-     * Returns why an ensemble whose spec says {@code deletionPolicy: Delete} is not removed although no file defines
-     * it; empty if it may be removed. A removal cannot be undone, so both the spec and the repository must ask for it
-     * beyond doubt.
+     * Returns why an ensemble with {@code deletionPolicy: Delete} is kept although no file defines it; empty if it may
+     * be removed. A removal cannot be undone, so both the spec and the repository must ask for it beyond doubt.
      */
     private Optional<String> reasonNotToRemove(StoredEnsemble stored, SourceStatus before) {
         if (stored.edited()) {
@@ -244,7 +245,7 @@ final class RemovedEnsembles {
         return Verdict.of(new Hold(stored.id(), before.with(SourceState.Held.name(), why)));
     }
 
-    /** The commit and path stay those of the last good spec, because that spec is enforced. */
+    /** Keeps the commit and path of the last good spec, because that spec is still enforced. */
     private static Verdict orphan(StoredEnsemble stored, SourceStatus before, String why) {
         return Verdict.of(new Orphan(stored.id(), before.with(SourceState.Orphaned.name(), why)));
     }

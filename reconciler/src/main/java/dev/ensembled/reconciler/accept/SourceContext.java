@@ -6,14 +6,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a source must consider beside its own commit.
+ * What a source must consider besides its own commit.
  *
- * @param namespaces the namespaces that the source may touch; empty for all that the installation may manage
- * @param definitions the ensembles that other sources of the installation name
+ * @param namespaces the namespaces that the source may manage; empty for all that the installation may manage
+ * @param definitions the ensembles that the installation's other sources define
  * @param read the names of the other sources that have been read
  */
 public record SourceContext(Set<String> namespaces, Map<EnsembleId, Definition> definitions, Set<String> read) {
-    /** Of a source that is alone and may touch all namespaces. */
+    /** The context of an installation's only source, without namespace restrictions. */
     public static final SourceContext NONE = new SourceContext(Set.of(), Map.of(), Set.of());
 
     public SourceContext {
@@ -22,7 +22,7 @@ public record SourceContext(Set<String> namespaces, Map<EnsembleId, Definition> 
         read = Set.copyOf(read);
     }
 
-    /** Returns the same, as it is when all other sources have been read. */
+    /** Returns a copy in which all other sources count as read. */
     public SourceContext allRead(Origin origin) {
         return new SourceContext(namespaces, definitions, origin.others().keySet());
     }

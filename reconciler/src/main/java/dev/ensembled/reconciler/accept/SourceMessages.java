@@ -13,21 +13,21 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The texts of {@code status.source.message}, except for a removal that waits. They name no commit: a message that changed
- * with every push would cause a write of every resource with every push.
+ * The texts of {@code status.source.message}, except for pending removals. They name no commit, because every push
+ * would then rewrite every resource.
  */
 final class SourceMessages {
-    private static final int SHOWN = 5;
+    private static final int MAX_LISTED = 5;
 
     private SourceMessages() {}
 
     static String held(ParsedCommit parsed, String path) {
         List<Violation> all = parsed.violations().stream().sorted().toList();
         List<Violation> own =
-                all.stream().filter(one -> one.file().equals(path)).toList();
+                all.stream().filter(violation -> violation.file().equals(path)).toList();
         List<Violation> relevant = own.isEmpty() ? all : own;
-        String listed = relevant.stream().limit(SHOWN).map(Violation::toString).collect(Collectors.joining("; "));
-        String rest = relevant.size() > SHOWN ? "; and " + (relevant.size() - SHOWN) + " more" : "";
+        String listed = relevant.stream().limit(MAX_LISTED).map(Violation::toString).collect(Collectors.joining("; "));
+        String rest = relevant.size() > MAX_LISTED ? "; and " + (relevant.size() - MAX_LISTED) + " more" : "";
         return "The last good spec stays in force until this is fixed: " + listed + rest;
     }
 
@@ -52,28 +52,28 @@ final class SourceMessages {
                 + other + " in the next commit";
     }
 
-    /** For a file without a namespace, which is the same file as before if the default one is another. */
+    /** For a file without a namespace, after the default namespace has changed. */
     static String otherNamespace(EnsembleId id, EnsembleId other) {
         return "this file defined the ensemble " + id + ", and defines " + other
                 + " instead, since it names no namespace and the default one is " + other.namespace()
                 + "; neither is changed. To keep " + id + ", set metadata.namespace to " + id.namespace();
     }
 
-    /** For a file that defines an ensemble that another source or installation accepted. */
-    static String ofAnother(EnsembleId id, SourceStatus record, Origin origin) {
-        Optional<String> sibling = origin.recordedName(record);
+    /** For a file that defines an ensemble owned by a different source or installation. */
+    static String ofAnother(EnsembleId id, SourceStatus status, Origin origin) {
+        Optional<String> sibling = origin.recordedName(status);
         if (sibling.isPresent()) {
-            return "the ensemble " + id + " was accepted by the source " + sibling.get() + ", " + record.path() + " of "
-                    + record.origin() + ", and is not taken over by the source " + origin.name() + ", "
+            return "the ensemble " + id + " was accepted by the source " + sibling.get() + ", " + status.path() + " of "
+                    + status.origin() + ", and is not taken over by the source " + origin.name() + ", "
                     + origin.source() + ": remove it here; or remove it there, and it is then taken over";
         }
-        return "the ensemble " + id + " was accepted from " + record.origin() + " by the installation "
-                + record.installation() + ", and is not taken over by " + origin.source()
+        return "the ensemble " + id + " was accepted from " + status.origin() + " by the installation "
+                + status.installation() + ", and is not taken over by " + origin.source()
                 + ": remove it here; or set deletionPolicy: Orphan there, and then remove it there. If no installation"
-                + " follows that source any longer: " + release(id);
+                + " follows that source any longer: " + releaseCommand(id);
     }
 
-    /** For a file of one of several sources that define the same ensemble. */
+    /** For an ensemble that several sources define. */
     static String contended(Found file, Origin origin, Definition other, boolean owned) {
         return "the ensemble " + file.id() + " is defined by the source " + origin.name() + ", " + file.path() + " of "
                 + origin.source() + ", and by the " + other
@@ -83,16 +83,16 @@ final class SourceMessages {
                 + " until only one remains: remove one of them";
     }
 
-    /** The same text whichever source reports it. */
-    static String released(EnsembleId id, SourceStatus record) {
-        return "The last good spec stays in force: it was accepted from " + record.origin() + " ("
-                + record.installation() + "), a source that ensembled does not follow any longer. "
-                + keep(id) + "; to remove it, run " + release(id)
+    /** For an ensemble whose source is no longer configured. The text is the same whichever source reports it. */
+    static String released(EnsembleId id, SourceStatus status) {
+        return "The last good spec stays in force: it was accepted from " + status.origin() + " ("
+                + status.installation() + "), a source that ensembled does not follow any longer. "
+                + keep(id) + "; to remove it, run " + releaseCommand(id)
                 + ", set spec.deletionPolicy to Delete in its ZooKeeperEnsemble resource, and then delete that.";
     }
 
-    static String otherSource(EnsembleId id, SourceStatus record, Origin origin) {
-        return "It was accepted from " + record.origin() + ", and ensembled now follows " + origin.source()
+    static String otherSource(EnsembleId id, SourceStatus status, Origin origin) {
+        return "It was accepted from " + status.origin() + ", and ensembled now follows " + origin.source()
                 + ", which does not define it; it keeps running. " + redefinition(id);
     }
 
@@ -122,19 +122,21 @@ final class SourceMessages {
 
     /** Lists the first few names, in order. */
     static String some(Collection<String> names) {
-        String listed = names.stream().sorted().limit(SHOWN).collect(Collectors.joining(", "));
-        return names.size() > SHOWN ? listed + " and " + (names.size() - SHOWN) + " more" : listed;
+        String listed = names.stream().sorted().limit(MAX_LISTED).collect(Collectors.joining(", "));
+        return names.size() > MAX_LISTED ? listed + " and " + (names.size() - MAX_LISTED) + " more" : listed;
     }
 
     private static String keep(EnsembleId id) {
         return "To keep it, define " + id + " in a file again";
     }
 
-    private static String release(EnsembleId id) {
+    private static String releaseCommand(EnsembleId id) {
         return Requests.command(id, "source-state", "Orphaned");
     }
 
-    /** With another deletion policy, the servers would keep running after the deletion of the resource. */
+    /**
+     * Recommends {@code Delete}, because with any other policy the servers keep running after the resource is deleted.
+     */
     private static String redefinition(EnsembleId id) {
         return keep(id) + "; to remove it, do so with deletionPolicy: Delete, and then remove the file.";
     }

@@ -1,5 +1,5 @@
 /**
- * Decides which accepted specs a commit changes, and what happens to the other ensembles, without side effects. Imports
+ * Decides, without side effects, which specs a commit accepts and which ensembles it holds, orphans or removes. Imports
  * only {@code spec}.
  */
 package dev.ensembled.reconciler.accept;
