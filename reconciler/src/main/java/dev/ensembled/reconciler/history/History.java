@@ -5,19 +5,19 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What the rollouts of one ensemble did, for people. It is bounded: at most {@value #MAX_COMMITS} commits and
- * {@value #MAX_ENTRIES} steps and holds, and at most {@value #MAX_BYTES} bytes as JSON. The oldest commits are dropped
- * whole; only if the newest commit alone is too large, its oldest entries are dropped.
+ * The record of an ensemble's rollouts, as shown to users. It is limited to {@value #MAX_COMMITS} commits, {@value
+ * #MAX_ENTRIES} steps and holds, and {@value #MAX_BYTES} bytes of JSON. The oldest commits are dropped whole.
+ * Individual entries are dropped only if the newest commit alone exceeds a limit.
  *
- * @param commits the newest last
+ * @param commits oldest first
  */
 public record History(List<RecordedCommit> commits) {
     public static final int MAX_COMMITS = 50;
 
-    /** The most steps and holds together. */
+    /** The limit for steps and holds combined. */
     public static final int MAX_ENTRIES = 400;
 
-    /** The most bytes of its text, which is JSON in UTF-8. */
+    /** The size limit of the serialized history, as UTF-8 JSON. */
     public static final int MAX_BYTES = 64 * 1024;
 
     public static final History EMPTY = new History(List.of());
@@ -26,7 +26,7 @@ public record History(List<RecordedCommit> commits) {
         commits = List.copyOf(commits);
     }
 
-    /** The commit that is rolled out, or was rolled out last; empty if nothing is recorded. */
+    /** The current or most recent commit; empty if nothing is recorded. */
     public Optional<RecordedCommit> newest() {
         return commits.isEmpty() ? Optional.empty() : Optional.of(commits.get(commits.size() - 1));
     }
@@ -37,22 +37,23 @@ public record History(List<RecordedCommit> commits) {
     }
 
     /**
-     * Returns the history after one more cycle; this history if the cycle adds nothing.
+     * Returns the history after one more cycle, or this history if the cycle adds nothing.
      *
      * <ol>
-     *   <li>A step that restarts a member ends as {@code Completed} with the first cycle that observes that the member
-     *       serves in another instance. It ends as {@code Superseded} if the member is restarted again before, or does not
-     *       exist any more, or when the rollout is done without it. The step of an earlier daemon ends in the same way.
-     *   <li>Every other step has ended when it was taken. What it sets in motion, such as the start of a server, is held by
-     *       gates and not by the step.
-     *   <li>A sanity test is not recorded: it follows each step, and its failure is recorded as a hold.
-     *   <li>A hold begins when a gate stalls, refuses or waits for people or controllers, and ends with the next step, with
-     *       another such gate, when the ensemble is done, or with the next commit. A gate that waits for servers closes in
-     *       every rollout: it neither begins nor ends a hold. So repeated attempts that are blocked by one gate add nothing.
-     *   <li>A commit begins with the first cycle of its commit and generation. An empty history begins with a step or a
-     *       hold, since it is not known how an ensemble that is already done came to be so.
-     *   <li>A commit is done with the first cycle that decides so; steps that are taken later, such as the repair of an
-     *       object, are recorded under it and do not change that time.
+     *   <li>A restart is {@code Completed} in the first cycle that sees the member serving in a new instance. It is
+     *       {@code Superseded} if the member is first restarted again or removed, or if the rollout finishes without
+     *       it. The same applies to a restart that a previous daemon started.
+     *   <li>Every other step is complete as soon as it is taken. Waiting for its effects, such as the start of a
+     *       server, is attributed to gates.
+     *   <li>Sanity tests are not recorded, because one follows every step. A failed test is recorded as a hold.
+     *   <li>A hold begins when a gate stalls, rejects the spec, or waits for a user or a controller. It ends at the
+     *       next step, the next such gate, the next commit, or when the rollout is done. Repeated attempts that the
+     *       same gate blocks add nothing. Gates that wait for servers close in every rollout, so they neither begin nor
+     *       end a hold.
+     *   <li>A commit's record begins with the first cycle for that commit and generation. An empty history begins only
+     *       with a step or a hold, because it is unknown how an already settled ensemble got there.
+     *   <li>A commit is done in the first cycle that finds nothing left to do. Later steps, such as the repair of an
+     *       object, are recorded under the commit but do not change that time.
      * </ol>
      */
     public History after(RecordedCycle cycle) {

@@ -14,11 +14,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 
-/** The text in which a store keeps a history: JSON with a version of its format. Times are in RFC 3339. */
+/** The stored form of a history: JSON with a format version. Times are in RFC 3339. */
 public final class HistoryText {
     private static final int VERSION = 1;
 
-    /** Far more than any history has: a longer text is not parsed. */
+    /** Far above the size of any valid history. Longer input is not parsed. */
     private static final int MAX_LENGTH = 4 * History.MAX_BYTES;
 
     private static final ObjectMapper JSON = JsonMapper.builder()
@@ -46,7 +46,7 @@ public final class HistoryText {
         }
     }
 
-    /** Returns the text of a history. */
+    /** Serializes a history. */
     public static String of(History history) {
         try {
             return JSON.writeValueAsString(new Document(VERSION, history.commits()));
@@ -60,9 +60,9 @@ public final class HistoryText {
     }
 
     /**
-     * Returns the history of a text. Fields and restart reasons that this version does not know are left out.
+     * Parses a history, ignoring unknown fields and restart reasons.
      *
-     * @throws UnreadableHistoryException if the text is too long, is not a history, or is one of a newer version
+     * @throws UnreadableHistoryException if the text is too long, is not a history, or has a newer format version
      */
     public static History read(String text) throws UnreadableHistoryException {
         if (text.length() > MAX_LENGTH) {

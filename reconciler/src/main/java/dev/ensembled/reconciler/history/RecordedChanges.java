@@ -8,37 +8,37 @@ import dev.ensembled.reconciler.spec.model.SpecChange;
 import java.util.List;
 
 /**
- * The fields of the spec that a commit changed, compared with the spec before. Values that may be secrets are hidden.
+ * The spec fields that a commit changed. Values that may be secrets are hidden.
  *
- * @param fields at most {@value #MOST_FIELDS}, with at most {@value #MOST_CHARACTERS} characters in each text
+ * @param fields at most {@value #MAX_FIELDS} fields, with each text truncated to {@value #MAX_CHARACTERS} characters
  * @param more how many further fields changed
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_DEFAULT)
 public record RecordedChanges(List<FieldChange> fields, int more) {
-    static final int MOST_FIELDS = 20;
-    static final int MOST_CHARACTERS = 200;
+    static final int MAX_FIELDS = 20;
+    static final int MAX_CHARACTERS = 200;
 
     public RecordedChanges {
         fields = fields == null ? List.of() : List.copyOf(fields);
     }
 
-    /** Returns the first fields of a change. */
+    /** Returns the changes, truncated to the limits. */
     public static RecordedChanges of(List<SpecChange> changes) {
         return new RecordedChanges(
                 changes.stream()
-                        .limit(MOST_FIELDS)
+                        .limit(MAX_FIELDS)
                         .map(FieldChange::of)
                         .map(field -> new FieldChange(
                                 shortened(field.path()), shortened(field.before()), shortened(field.after())))
                         .toList(),
-                Math.max(0, changes.size() - MOST_FIELDS));
+                Math.max(0, changes.size() - MAX_FIELDS));
     }
 
     private static String shortened(String text) {
         if (text == null) {
             return null;
         }
-        return SafeText.of(text.length() > MOST_CHARACTERS ? text.substring(0, MOST_CHARACTERS - 3) + "..." : text);
+        return SafeText.of(text.length() > MAX_CHARACTERS ? text.substring(0, MAX_CHARACTERS - 3) + "..." : text);
     }
 }

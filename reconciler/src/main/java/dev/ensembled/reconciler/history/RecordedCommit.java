@@ -9,17 +9,18 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The rollout of one accepted spec. Fields without a known value are null.
+ * The rollout of one accepted spec. Unknown values are null.
  *
- * @param commit the commit from which the spec was accepted; empty if the spec is not from a Git source of ensembled
+ * @param commit the commit from which the spec was accepted; empty if the spec is not from one of ensembled's Git
+ *     sources
  * @param generation the generation of the spec
- * @param revision the revision that members were restarted to, or had when the rollout was done; null until then
+ * @param revision the revision that members were restarted to, or had when the rollout finished; null until then
  * @param begun the time of the first cycle with this spec
- * @param done when everything was as wanted for the first time; null before, and null for ever if a later commit
- *     superseded this one
+ * @param done when the ensemble first matched the spec; null until then, and permanently if a later commit superseded
+ *     this one
  * @param steps in the order in which they were taken
  * @param holds in the order in which they began
- * @param changes of the spec; null if the spec before is not known
+ * @param changes the changes to the spec; null if the previous spec is unknown
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -44,7 +45,7 @@ public record RecordedCommit(
         return new RecordedCommit(commit, generation, null, now, null, List.of(), List.of(), changes.orElse(null));
     }
 
-    /** The gate that holds the rollout, or held it until a later commit; empty if none does. */
+    /** The hold that has not ended yet, if any. */
     public Optional<RecordedHold> openHold() {
         return holds.stream().filter(RecordedHold::open).reduce((first, last) -> last);
     }
@@ -77,7 +78,7 @@ public record RecordedCommit(
         return withSteps(more);
     }
 
-    /** Begins this hold, unless the same gate already holds the rollout. */
+    /** Starts the given hold, unless the same gate already holds the rollout. */
     RecordedCommit heldBy(RecordedHold hold) {
         if (openHold().filter(hold::continues).isPresent()) {
             return this;
@@ -97,7 +98,7 @@ public record RecordedCommit(
         return new RecordedCommit(commit, generation, revision, begun, done, steps, others, changes);
     }
 
-    /** Returns this without its oldest step or hold. */
+    /** Returns a copy without the oldest step or hold. */
     RecordedCommit withoutOldest() {
         boolean stepIsOlder = holds.isEmpty()
                 || (!steps.isEmpty()

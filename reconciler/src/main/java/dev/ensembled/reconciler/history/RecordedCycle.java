@@ -9,16 +9,17 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /**
- * What a history records of one cycle. A cycle whose step was stale has neither a step nor a gate. Times are kept in
- * milliseconds.
+ * What a history records about one cycle. A cycle whose step was stale has neither a step nor a gate. Times are
+ * truncated to milliseconds.
  *
- * @param commit the commit from which the spec was accepted; empty if the spec is not from a Git source of ensembled
+ * @param commit the commit from which the spec was accepted; empty if the spec is not from one of ensembled's Git
+ *     sources
  * @param generation the generation of the spec
  * @param observed the observation on which the decision was made
  * @param taken the step, if it was taken
  * @param held the closed gate, whether the rollout or the platform closed it
- * @param done whether everything was as wanted
- * @param changes of the spec; empty if the spec before is not known
+ * @param done whether the ensemble matched its spec
+ * @param changes the changes to the spec; empty if the previous spec is unknown
  */
 public record RecordedCycle(
         String commit,
@@ -37,7 +38,7 @@ public record RecordedCycle(
     /**
      * A step that was taken.
      *
-     * @param reason why it was decided, for people
+     * @param reason why it was taken, for display
      */
     public record Taken(Step step, String reason, Instant began, Instant ended) {
         public Taken {
@@ -49,11 +50,11 @@ public record RecordedCycle(
     /**
      * A closed gate.
      *
-     * @param stalled whether a person must act
+     * @param stalled whether user action is required
      */
     public record Held(Gate gate, String reason, boolean stalled) {
 
-        /** Whether it is recorded: a gate that waits for servers closes in every rollout. */
+        /** Gates that merely wait for servers are not recorded, because they close in every rollout. */
         boolean isRecorded() {
             return stalled || gate.waitsFor() != WaitsFor.SERVERS;
         }

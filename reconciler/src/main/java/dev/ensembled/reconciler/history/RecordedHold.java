@@ -6,13 +6,13 @@ import java.time.Instant;
 import java.util.Objects;
 
 /**
- * A time in which a gate held the rollout.
+ * A period during which a gate held the rollout.
  *
- * @param gate the name of the gate; {@code refused} if the spec was refused
- * @param reason why the gate was closed at the beginning, for people
- * @param stalled whether a person must act
+ * @param gate the name of the gate; {@code refused} if the spec was rejected
+ * @param reason why the gate first closed, for display
+ * @param stalled whether user action is required
  * @param since when the gate closed
- * @param until when the next step was taken, or the hold ended otherwise; null while it lasts
+ * @param until when the hold ended, usually with the next step; null while it lasts
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -23,7 +23,7 @@ public record RecordedHold(String gate, String reason, boolean stalled, Instant 
         Objects.requireNonNull(since, "since");
     }
 
-    /** Whether it has not ended. */
+    /** Whether the hold is still in effect. */
     boolean open() {
         return until == null;
     }

@@ -19,19 +19,19 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A step that was taken. Fields without a known value are null.
+ * A step that was taken. Unknown values are null.
  *
- * @param kind the kind of the step in one word, for machines, such as RestartingMember
- * @param step what was done, for people, such as "restart member 2"
- * @param member the id of the affected member; null if the step is about several members or none
- * @param role of that member before the step, as in {@code status.members[].role}: leader, follower or observer; null if it
- *     did not serve
- * @param instance the UID of the instance that the step ended; null if it ended none
+ * @param kind the machine-readable kind, such as RestartingMember
+ * @param step the human-readable description, such as "restart member 2"
+ * @param member the id of the affected member; null if the step affects several members or none
+ * @param role the member's role before the step, as in {@code status.members[].role}: leader, follower or observer;
+ *     null if it did not serve
+ * @param instance the UID of the instance that the step terminated, if any
  * @param reasons why the member had to be restarted; empty for other steps
- * @param reason why the step was decided, for people
- * @param startedAt when the step was begun
- * @param endedAt when it ended, by the rules of {@link History#after}; null while it runs, or if it only begins what goes on beside the
- *     cycles
+ * @param reason why the step was taken, for display
+ * @param startedAt when the step started
+ * @param endedAt when the step finished, by the rules of {@link History#after}; null while it runs, or if it only
+ *     starts a background job
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -47,11 +47,11 @@ public record RecordedStep(
         Instant endedAt,
         State state) {
 
-    /** How far a step is. */
+    /** The progress of a step. */
     public enum State {
         /** The member is not back yet. */
         Running,
-        /** The step has ended; the member that it restarted, if any, serves in another instance. */
+        /** The step has finished. If it restarted a member, that member serves in a new instance. */
         Completed,
         /** The member was restarted again or removed before it was back. */
         Superseded
@@ -73,7 +73,7 @@ public record RecordedStep(
         Optional<Member> member =
                 step.affectedMember().flatMap(id -> member(observed, id).findFirst());
         boolean restarts = step.kind().restartsMember();
-        boolean goesOn = step.kind() == StepKind.BackingUp || step.kind() == StepKind.FillingVolumes;
+        boolean runsInBackground = step.kind() == StepKind.BackingUp || step.kind() == StepKind.FillingVolumes;
         return new RecordedStep(
                 step.kind().name(),
                 text(step.describe()),
@@ -81,14 +81,14 @@ public record RecordedStep(
                 member.filter(Member::serves)
                         .map(serving -> serving.server().describe())
                         .orElse(null),
-                member.filter(there -> restarts)
+                member.filter(candidate -> restarts)
                         .flatMap(Member::instance)
                         .map(Instance::uid)
                         .orElse(null),
                 step.reasons(),
                 text(taken.reason()),
                 taken.began(),
-                restarts || goesOn ? null : taken.ended(),
+                restarts || runsInBackground ? null : taken.ended(),
                 restarts ? State.Running : State.Completed);
     }
 
@@ -97,7 +97,7 @@ public record RecordedStep(
         return Optional.ofNullable(endedAt).map(end -> Duration.between(startedAt, end));
     }
 
-    /** Returns this step as it is after an observation. */
+    /** Returns this step, marked as finished if the observation shows that its member is back or gone. */
     RecordedStep observed(Observed observed, Instant now) {
         if (state != State.Running) {
             return this;
@@ -106,34 +106,34 @@ public record RecordedStep(
             return ended(State.Superseded, now);
         }
         boolean isBack = member(observed, member)
-                .anyMatch(there -> there.serves()
-                        && there.instance()
+                .anyMatch(candidate -> candidate.serves()
+                        && candidate.instance()
                                 .filter(running -> !running.uid().equals(instance))
                                 .isPresent());
         return isBack ? ended(State.Completed, now) : this;
     }
 
-    /** Returns this step as it is after another step has restarted this member. */
+    /** Returns this step, marked as superseded if it is running and the later step restarts the same member. */
     RecordedStep supersededBy(RecordedStep later) {
         return state == State.Running && Objects.equals(member, later.member)
                 ? ended(State.Superseded, later.startedAt)
                 : this;
     }
 
-    /** Returns this step as it is after a rollout that does not wait for this member any more. */
+    /** Returns this step, marked as superseded if it is still running. */
     RecordedStep superseded(Instant now) {
         return state == State.Running ? ended(State.Superseded, now) : this;
     }
 
-    private RecordedStep ended(State how, Instant now) {
-        return new RecordedStep(kind, step, member, role, instance, reasons, reason, startedAt, now, how);
+    private RecordedStep ended(State outcome, Instant now) {
+        return new RecordedStep(kind, step, member, role, instance, reasons, reason, startedAt, now, outcome);
     }
 
     private static Stream<Member> member(Observed observed, Integer id) {
-        return observed.members().stream().filter(there -> Objects.equals(there.id(), id));
+        return observed.members().stream().filter(candidate -> Objects.equals(candidate.id(), id));
     }
 
-    /** The text on one line, cut off where it would be too long for a list. */
+    /** Returns the text on one line, truncated to fit in a list. */
     static String text(String text) {
         return SafeText.of(text.length() <= MAX_TEXT ? text : text.substring(0, MAX_TEXT - 3) + "...");
     }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** The history after one more cycle, by the rules of {@link History#after}. */
+/** Computes the history after one more cycle, by the rules of {@link History#after}. */
 final class Recording {
     private final RecordedCycle cycle;
     private final List<RecordedCommit> commits;
@@ -25,11 +25,11 @@ final class Recording {
         recording.endSteps(step -> step.observed(cycle.observed(), cycle.now()));
         recording.record();
         History after = new History(recording.commits);
-        return after.equals(before) ? before : newest(recording.commits);
+        return after.equals(before) ? before : withinLimits(recording.commits);
     }
 
-    /** Returns the newest part of a history that is within its limits. */
-    private static History newest(List<RecordedCommit> commits) {
+    /** Drops the oldest commits or entries until the history is within its limits. */
+    private static History withinLimits(List<RecordedCommit> commits) {
         while (exceedsLimits(commits)) {
             if (commits.size() > 1) {
                 commits.remove(0);
@@ -56,17 +56,17 @@ final class Recording {
             changeNewest(commit -> commit.released(cycle.now()));
             commits.add(RecordedCommit.begun(cycle.commit(), cycle.generation(), begun(), cycle.changes()));
         }
-        cycle.taken().ifPresent(this::taken);
-        held.ifPresent(this::held);
+        cycle.taken().ifPresent(this::recordStep);
+        held.ifPresent(this::recordHold);
         if (cycle.done()) {
-            // The pod of a member that was removed may take a while to end.
+            // The pod of a removed member may take a while to terminate.
             endSteps(step -> step.superseded(cycle.now()));
             changeNewest(commit -> commit.done() == null ? commit.withRevision(revision()) : commit);
             changeNewest(commit -> commit.doneAt(cycle.now()).released(cycle.now()));
         }
     }
 
-    private void taken(Taken taken) {
+    private void recordStep(Taken taken) {
         changeNewest(commit -> commit.released(taken.began()));
         if (taken.step().kind() == StepKind.RunningSanityTest) {
             return;
@@ -77,7 +77,7 @@ final class Recording {
             changeNewest(commit -> commit.withRevision(revision()));
         }
         if (taken.step().kind() == StepKind.BackingUp) {
-            // The status lists them all; here, they would push the rollouts out
+            // Keep only the latest backup. The status lists them all, and here they would crowd out the rollouts.
             changeNewest(commit -> commit.withSteps(commit.steps().stream()
                     .filter(before -> !before.kind().equals(step.kind()))
                     .toList()));
@@ -85,7 +85,7 @@ final class Recording {
         changeNewest(commit -> commit.plus(step));
     }
 
-    private void held(Held held) {
+    private void recordHold(Held held) {
         RecordedHold hold = new RecordedHold(
                 held.gate().toString(), RecordedStep.text(held.reason()), held.stalled(), cycle.now(), null);
         changeNewest(commit -> commit.heldBy(hold));

@@ -7,36 +7,36 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What a restart of a member is expected to take, from what restarts of its ensemble took before. */
+/** Estimates how long a member's restart will take, from the ensemble's previous restarts. */
 public final class RestartDurations {
-    private static final int MOST = 10;
-    private static final int ENOUGH = 3;
+    private static final int MAX_SAMPLES = 10;
+    private static final int MIN_SAMPLES = 3;
     private static final String LEADER = Role.LEADER.name().toLowerCase(Locale.ROOT);
 
     private RestartDurations() {}
 
     /**
-     * Returns the median of the last restarts that were completed, at most ten, from the eviction until the member served
-     * again. A leader takes longer, so only restarts of leaders count for it, and only others for the others; if there are
-     * fewer than three of the kind, all count.
+     * Returns the median duration of the last ten completed restarts, from the eviction until the member served again.
+     * A leader takes longer, so leaders and other members are estimated separately. With fewer than three comparable
+     * restarts, all restarts count.
      *
-     * @param role of the member before its restart
-     * @return empty if no restart was completed
+     * @param role the member's role before its restart
+     * @return empty if no restart has completed
      */
     public static Optional<Duration> expected(History history, Role role) {
         List<RecordedStep> completed = history.steps()
                 .filter(step -> step.kind().equals(StepKind.RestartingMember.name())
                         && step.state() == RecordedStep.State.Completed)
                 .toList();
-        List<RecordedStep> alike = completed.stream()
+        List<RecordedStep> comparable = completed.stream()
                 .filter(step -> LEADER.equals(step.role()) == (role == Role.LEADER))
                 .toList();
-        return median(alike.size() < ENOUGH ? completed : alike);
+        return median(comparable.size() < MIN_SAMPLES ? completed : comparable);
     }
 
     private static Optional<Duration> median(List<RecordedStep> steps) {
         List<Duration> last = steps.stream()
-                .skip(Math.max(0, steps.size() - MOST))
+                .skip(Math.max(0, steps.size() - MAX_SAMPLES))
                 .flatMap(step -> step.took().stream())
                 .sorted()
                 .toList();
