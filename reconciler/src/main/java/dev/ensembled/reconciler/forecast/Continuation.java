@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a rollout would do after the gate that ends its forecast, as if that gate were open. Only gates that a person or a
- * controller opens without a change of the ensemble are assumed to be open: a pause, an approval, disruption budgets. What a
- * server does that is down is unknown.
+ * What a rollout would do if the gate that ends its forecast were open. This covers only gates that a user or a
+ * controller can open without changing the ensemble: a pause, an approval and PDBs. The behavior of a server that is
+ * down cannot be predicted.
  *
  * @param opened the gates that are assumed to be open, in the order in which they would hold the rollout
- * @param steps that follow those of the forecast
+ * @param steps the steps that follow those of the forecast
  */
 public record Continuation(List<Gate> opened, List<ForecastStep> steps, Ending ending) {
     public Continuation {
@@ -24,12 +24,12 @@ public record Continuation(List<Gate> opened, List<ForecastStep> steps, Ending e
     }
 
     /**
-     * Returns the continuation of a forecast, whose other arguments are those of the forecast.
+     * Returns the continuation of a forecast. The other arguments must be those from which the forecast was made.
      *
-     * @return empty if no gate that can be assumed to be open ends it, or no step follows
+     * @return empty if the forecast does not end at such a gate, or if no step follows
      */
     public static Optional<Continuation> of(
-            Forecast forecast, StoredEnsemble accepted, Observed observed, Revision wanted, Instant now) {
+            Forecast forecast, StoredEnsemble accepted, Observed observed, Revision desiredRevision, Instant now) {
         List<Gate> opened = new ArrayList<>();
         OpenGates open = new OpenGates(accepted, observed);
         Forecast current = forecast;
@@ -37,7 +37,7 @@ public record Continuation(List<Gate> opened, List<ForecastStep> steps, Ending e
         while (closed.filter(OpenGates::canOpen).isPresent() && !opened.contains(closed.get())) {
             opened.add(closed.get());
             open = open.with(closed.get());
-            current = Forecast.of(open.accepted(), open.observed(), wanted, now);
+            current = Forecast.of(open.accepted(), open.observed(), desiredRevision, now);
             closed = held(current);
         }
         int known = forecast.steps().size();
@@ -47,9 +47,9 @@ public record Continuation(List<Gate> opened, List<ForecastStep> steps, Ending e
                 : Optional.empty();
     }
 
-    /** An open gate holds nothing back, so that the steps before it are the same. */
-    private static boolean beginsWith(Forecast whole, Forecast beginning) {
-        return descriptions(whole).subList(0, beginning.steps().size()).equals(descriptions(beginning));
+    /** Opening a gate should not change the steps before it. */
+    private static boolean beginsWith(Forecast whole, Forecast prefix) {
+        return descriptions(whole).subList(0, prefix.steps().size()).equals(descriptions(prefix));
     }
 
     private static List<String> descriptions(Forecast forecast) {

@@ -7,19 +7,19 @@ import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.observed.Revision;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 
-/** What a platform knows about changes without making them. Used by many threads at once. */
+/** Asks a platform about changes without making them. Implementations must be thread-safe. */
 public interface DryRun {
 
     /**
-     * Returns the revision that instances would get after the objects of a spec were applied. Its id is any text: only the
-     * platform gives an id, when the objects are applied.
+     * Returns the revision that instances would get once the spec's objects are applied. Its id is a placeholder,
+     * because the platform assigns the real id only then.
      *
      * @throws RetryLaterException if the platform cannot be read
      */
     Revision wantedRevision(Desired desired);
 
     /**
-     * Tries the eviction of an instance without evicting it: whether every budget and admission controller allows it now.
+     * Dry-runs an eviction, to check whether every PDB and admission controller would allow it now.
      *
      * @throws RetryLaterException if the platform cannot be reached
      */

@@ -5,10 +5,9 @@ import dev.ensembled.reconciler.rollout.decision.Gate;
 /** How a forecast ends. */
 public sealed interface Ending {
 
-    /** Calls the method of the visitor for this kind of ending. */
     <T> T accept(Visitor<T> visitor);
 
-    /** What is done for each kind of ending. */
+    /** Handles each kind of ending. */
     interface Visitor<T> {
         T visit(Done ending);
 
@@ -17,7 +16,7 @@ public sealed interface Ending {
         T visit(Held ending);
     }
 
-    /** Everything is as the spec wants it. */
+    /** The ensemble matches its spec. */
     record Done() implements Ending {
         @Override
         public <T> T accept(Visitor<T> visitor) {
@@ -25,7 +24,7 @@ public sealed interface Ending {
         }
     }
 
-    /** The spec is refused, and nothing is changed. */
+    /** The spec is rejected, and nothing is changed. */
     record Refused(String reason) implements Ending {
         @Override
         public <T> T accept(Visitor<T> visitor) {
@@ -36,8 +35,8 @@ public sealed interface Ending {
     /**
      * The rollout waits for something other than time.
      *
-     * @param gate the closed gate, which has what it waits for
-     * @param stalled whether a person has to act
+     * @param gate the closed gate
+     * @param stalled whether user action is required
      */
     record Held(Gate gate, String reason, boolean stalled) implements Ending {
         @Override

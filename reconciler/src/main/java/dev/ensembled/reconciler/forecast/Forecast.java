@@ -15,9 +15,9 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * What the rollout of a spec would do: its real cycle, run forward over a model in which each step succeeds, until the spec
- * is rolled out, is refused, or waits for something other than time. Pure: a forecast changes nothing, and cannot promise
- * what the rollout would not do.
+ * Predicts what the rollout of a spec would do. It runs the real reconcile cycle against a model in which every step
+ * succeeds, until the spec is rolled out, is rejected, or waits for something other than time. A forecast has no side
+ * effects, and cannot predict a step that the real rollout would not choose.
  *
  * @param steps in the order in which they are taken
  */
@@ -32,37 +32,35 @@ public record Forecast(List<ForecastStep> steps, Ending ending) {
     /**
      * Returns the forecast for a spec.
      *
-     * @param accepted the spec as if it were accepted, with the status that was reported last
-     * @param observed an observation compared with that spec
-     * @param wanted the revision that instances get after the objects of that spec are applied
+     * @param accepted the spec as if it were accepted, with the last reported status
+     * @param observed an observation that was made against that spec
+     * @param desiredRevision the revision that instances get once that spec's objects are applied
      */
-    public static Forecast of(StoredEnsemble accepted, Observed observed, Revision wanted, Instant now) {
-        return of(accepted, observed, wanted, now, UnaryOperator.identity());
+    public static Forecast of(StoredEnsemble accepted, Observed observed, Revision desiredRevision, Instant now) {
+        return of(accepted, observed, desiredRevision, now, UnaryOperator.identity());
     }
 
     /**
-     * Returns the observation with these members, which were restarted and are not back, as if they served again: a forecast
-     * of what was observed would end at their absence.
+     * Returns the observation as if the given restarting members were serving again. Otherwise a forecast would stop at
+     * once to wait for them.
      *
      * @param restarted the ids of the members
      */
     public static Observed assumingReturn(
-            StoredEnsemble accepted, Observed observed, Revision wanted, Set<Integer> restarted, Instant now) {
+            StoredEnsemble accepted, Observed observed, Revision desiredRevision, Set<Integer> restarted, Instant now) {
         Desired desired = Desired.of(accepted);
-        Observed back = observed;
+        Observed result = observed;
         for (int member : restarted) {
-            back = new StepEffect(back, desired, wanted, now).restarted(member);
+            result = new StepEffect(result, desired, desiredRevision, now).restarted(member);
         }
-        return back;
+        return result;
     }
 
-    /**
-     * Returns the forecast of a model whose effects are changed, with which tests show that a wrong model is detected.
-     */
+    /** Returns a forecast with altered step effects. Tests use this to show that a wrong model is detected. */
     static Forecast of(
             StoredEnsemble accepted,
             Observed observed,
-            Revision wanted,
+            Revision desiredRevision,
             Instant now,
             UnaryOperator<Observed> changedEffect) {
         ForecastClock clock = new ForecastClock(now);
@@ -70,12 +68,12 @@ public record Forecast(List<ForecastStep> steps, Ending ending) {
         Situation situation = Situation.of(Desired.of(accepted), observed.withStatus(accepted.status()), now);
         Optional<Decision> refusal = situation.refusal();
         if (refusal.isPresent()) {
-            // Repairs go on beside a refused spec, but only a start is what its push would do.
+            // Repairs continue while a spec is rejected, but the only step that the push itself would cause is a start.
             Stop.starting(situation).ifPresent(start -> start.accept(recorder.at(observed)));
             return new Forecast(
                     recorder.steps(), new Ending.Refused(refusal.get().reason()));
         }
-        ForecastPlatform platform = new ForecastPlatform(observed, wanted, clock, changedEffect);
+        ForecastPlatform platform = new ForecastPlatform(observed, desiredRevision, clock, changedEffect);
         ReconcileCycle cycle =
                 new ReconcileCycle(new ForecastStore(accepted), platform, platform, new ForecastBackups(clock), clock);
         for (int cycles = 0; cycles < MAX_CYCLES; cycles++) {

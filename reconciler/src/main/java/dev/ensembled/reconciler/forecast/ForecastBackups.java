@@ -14,10 +14,10 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 
-/** Backups as a forecast assumes them: each is made, and restored, as soon as it is begun. */
+/** Backup jobs for a forecast: every backup and restore succeeds immediately. */
 final class ForecastBackups implements BackupJobs {
     private final Clock clock;
-    private BackupStatus made = BackupStatus.NONE;
+    private BackupStatus backupStatus = BackupStatus.NONE;
     private Filling filling = Filling.NOT_BEGUN;
 
     ForecastBackups(Clock clock) {
@@ -26,7 +26,7 @@ final class ForecastBackups implements BackupJobs {
 
     @Override
     public Backups observe(Desired desired, EnsembleStatus status) {
-        return new Backups(Optional.of(made), filling);
+        return new Backups(Optional.of(backupStatus), filling);
     }
 
     @Override
@@ -41,7 +41,7 @@ final class ForecastBackups implements BackupJobs {
                 step.upgrade().orElse(null),
                 null,
                 step.stop().orElse(null));
-        made = new BackupStatus(List.of(backup), null, null, step.request().orElse(null));
+        backupStatus = new BackupStatus(List.of(backup), null, null, step.request().orElse(null));
         return new Outcome.Applied();
     }
 

@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 
-/** The time in a forecast, which passes only when a gate waits for it. */
+/** The clock of a forecast. It advances only when a gate waits for a point in time. */
 final class ForecastClock extends Clock {
     private Instant now;
 

@@ -21,18 +21,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** The platform of a forecast: each step succeeds, and has taken full effect when the ensemble is observed again. */
+/** The platform of a forecast: every step succeeds, and has taken full effect by the next observation. */
 final class ForecastPlatform implements Platform, SanityTest {
-    private final Revision wanted;
+    private final Revision desiredRevision;
     private final ForecastClock clock;
     private final UnaryOperator<Observed> changedEffect;
     private Observed observed;
 
-    ForecastPlatform(Observed observed, Revision wanted, ForecastClock clock, UnaryOperator<Observed> changedEffect) {
-        // A plan does not list how the PDB closes and opens again while members join.
+    ForecastPlatform(Observed observed, Revision desiredRevision, ForecastClock clock, UnaryOperator<Observed> changedEffect) {
+        // A plan omits the steps that tighten and relax the PDB while members join.
         this.observed = observed.withBudgets(
                 observed.budgets().stream().map(Budget::withoutValue).toList());
-        this.wanted = wanted;
+        this.desiredRevision = desiredRevision;
         this.clock = clock;
         this.changedEffect = changedEffect;
     }
@@ -41,7 +41,7 @@ final class ForecastPlatform implements Platform, SanityTest {
     public Observed observe(Desired desired, EnsembleStatus status, ReadMode mode) {
         Observed now = observed.withStatus(status);
         int replicas = ReplicaCount.wanted(desired, now.members(), status, now.remains(), now.volumes());
-        WantedRevision revision = WantedRevision.of(desired, now, wanted);
+        WantedRevision revision = WantedRevision.of(desired, now, desiredRevision);
         if (replicas > now.replicas().count()) {
             now = now.withObjects(withStatefulSet(State.OUTDATED, now.objects()));
         } else if (revision.logHasLeft()) {
@@ -58,7 +58,7 @@ final class ForecastPlatform implements Platform, SanityTest {
         return observed;
     }
 
-    /** The object with the replicas and their template is the last one to be applied. */
+    /** Sets the state of the StatefulSet, which is always the last object. */
     private static List<ObjectState> withStatefulSet(State state, List<ObjectState> objects) {
         if (objects.isEmpty()) {
             return objects;
@@ -72,7 +72,7 @@ final class ForecastPlatform implements Platform, SanityTest {
 
     @Override
     public Outcome act(Desired desired, Step.OfPlatform step) {
-        observed = changedEffect.apply(step.accept(new StepEffect(observed, desired, wanted, clock.instant())));
+        observed = changedEffect.apply(step.accept(new StepEffect(observed, desired, desiredRevision, clock.instant())));
         return new Outcome.Applied();
     }
 

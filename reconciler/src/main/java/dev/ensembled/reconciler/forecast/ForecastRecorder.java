@@ -20,9 +20,9 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Records the decisions of a forecast, and lets time pass for the gates that open by it. */
+/** Records the decisions of a forecast, and advances the clock past gates that open with time. */
 final class ForecastRecorder implements Decision.Visitor<Optional<Ending>> {
-    /** Other gates have a time too, at which they stall: a forecast does not wait for that. */
+    /** Other gates have a deadline too, but they stall at it instead of opening. */
     private static final Set<Gate> OPENED_BY_TIME = EnumSet.of(Gate.SETTLE, Gate.SOAK, Gate.WINDOW);
 
     private final ForecastClock clock;
@@ -34,7 +34,7 @@ final class ForecastRecorder implements Decision.Visitor<Optional<Ending>> {
         this.clock = clock;
     }
 
-    /** Returns this recorder for a decision that was made with this observation. */
+    /** Sets the observation on which the next decision was made, and returns this recorder. */
     ForecastRecorder at(Observed observed) {
         before = observed;
         return this;
@@ -88,13 +88,13 @@ final class ForecastRecorder implements Decision.Visitor<Optional<Ending>> {
     }
 
     private OptionalInt margin(Step step) {
-        Optional<Integer> away = step.affectedMember().filter(id -> step.kind().restartsMember());
+        Optional<Integer> restarting = step.affectedMember().filter(id -> step.kind().restartsMember());
         return Membership.newest(before.members().stream().map(Member::server))
                 .map(committed -> OptionalInt.of(Quorum.of(committed)
                         .margin(before.members().stream()
                                 .filter(Member::serves)
                                 .map(Member::id)
-                                .filter(id -> away.filter(id::equals).isEmpty())
+                                .filter(id -> restarting.filter(id::equals).isEmpty())
                                 .collect(Collectors.toUnmodifiableSet()))))
                 .orElse(OptionalInt.empty());
     }

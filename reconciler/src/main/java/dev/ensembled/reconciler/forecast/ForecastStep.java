@@ -12,11 +12,11 @@ import java.util.OptionalInt;
 /**
  * One step of a forecast.
  *
- * @param reason why it is taken, for people
- * @param waits the gates that open by the passing of time, in the order in which the step waits for them
- * @param role of the member that the step is about, before the step; empty if it is about no member that serves
- * @param margin how many more voters may fail while the step is taken, whichever they are; negative if there is no
- *     quorum, empty before the ensemble is bootstrapped
+ * @param reason why the step is taken, for display
+ * @param waits the timed gates that the step waits for, in order
+ * @param role the affected member's role before the step; empty if the step affects no serving member
+ * @param margin how many more voters may fail during the step, in the worst case; negative if there is no quorum, and
+ *     empty before the bootstrap
  */
 public record ForecastStep(Step step, String reason, List<TimedWait> waits, Optional<Role> role, OptionalInt margin) {
     public ForecastStep {
@@ -24,9 +24,9 @@ public record ForecastStep(Step step, String reason, List<TimedWait> waits, Opti
     }
 
     /**
-     * A gate that opens by the passing of time.
+     * A wait for a gate that opens with time.
      *
-     * @param duration how long the gate alone is waited for: a forecast does not know how long steps take
+     * @param duration the wait for this gate alone, because a forecast does not know how long steps take
      */
     public record TimedWait(Gate gate, Instant until, Duration duration) {}
 }

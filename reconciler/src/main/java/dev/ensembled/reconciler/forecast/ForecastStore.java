@@ -46,7 +46,7 @@ final class ForecastStore implements EnsembleStore {
         // A forecast has no events.
     }
 
-    /** Estimates need the history of the ensemble; the forecast itself does not. */
+    /** A forecast needs no history; only the duration estimates do. */
     @Override
     public History history(EnsembleId id) {
         return History.EMPTY;
@@ -54,7 +54,7 @@ final class ForecastStore implements EnsembleStore {
 
     @Override
     public void writeHistory(EnsembleId id, History before, History history) {
-        // What is forecast has not happened.
+        // Forecast steps have not happened, so they are not recorded.
     }
 
     @Override

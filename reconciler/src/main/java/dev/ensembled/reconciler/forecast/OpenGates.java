@@ -9,12 +9,12 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** The input of a forecast, changed in the way in which a person or a controller opens a gate. */
+/** The input of a forecast, modified as a user or a controller would modify it to open a gate. */
 record OpenGates(StoredEnsemble accepted, Observed observed) {
-    private static final Set<Gate> OPENED = EnumSet.of(Gate.PAUSED, Gate.APPROVAL, Gate.BUDGET);
+    private static final Set<Gate> OPENABLE = EnumSet.of(Gate.PAUSED, Gate.APPROVAL, Gate.BUDGET);
 
     static boolean canOpen(Gate gate) {
-        return OPENED.contains(gate);
+        return OPENABLE.contains(gate);
     }
 
     OpenGates with(Gate gate) {

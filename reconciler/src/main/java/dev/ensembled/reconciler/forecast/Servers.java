@@ -19,15 +19,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What servers report after an election or a synchronization that succeeded. All servers have the same data, so the voter
- * with the highest id is elected, as by ZooKeeper's FastLeaderElection; a leader that keeps its vote keeps leading.
+ * Models what servers report after a successful election or sync. All servers have the same data, so the voter with the
+ * highest id is elected, as in ZooKeeper's FastLeaderElection. A leader that remains a voter remains the leader.
  */
 record Servers(Desired desired, Instant now) {
 
     /**
-     * Returns the members after this server has started and synchronized with the leader.
+     * Returns the members after the given server has started and synced with the leader.
      *
-     * @param before the members before it was stopped, which have the data that it gets or already has
+     * @param before the members before the server was stopped, from which its zxid and data size are taken
      */
     List<Member> start(List<Member> members, int started, Membership committed, List<Member> before) {
         long zxid = before.stream()
@@ -54,7 +54,7 @@ record Servers(Desired desired, Instant now) {
         return elected(running, first.committedAs(1));
     }
 
-    /** Returns the members after they have started with the data and the version that they had when they were stopped. */
+    /** Returns the members after they have started with the data and version that they had when they were stopped. */
     List<Member> resume(List<Member> members, Membership committed, EnsembleStatus last) {
         long zxid = last.members().stream()
                 .mapToLong(MemberStatus::zxidOrZero)
@@ -70,7 +70,7 @@ record Servers(Desired desired, Instant now) {
         return elected(running, committed);
     }
 
-    /** Returns the members as they report after the servers that serve use this membership. */
+    /** Returns the members after the serving ones have switched to this membership and elected a leader. */
     List<Member> elected(List<Member> members, Membership committed) {
         Set<Integer> running =
                 members.stream().filter(Member::serves).map(Member::id).collect(Collectors.toUnmodifiableSet());
@@ -89,7 +89,7 @@ record Servers(Desired desired, Instant now) {
                 .toList();
     }
 
-    /** ZooKeeper 3.9 calls a learner that is no member a follower. */
+    /** ZooKeeper 3.9 reports a learner that is not a member as a follower. */
     private static Role role(int id, Optional<Integer> leader, Membership committed) {
         if (leader.filter(leads -> leads == id).isPresent()) {
             return Role.LEADER;

@@ -31,39 +31,39 @@ import java.util.UUID;
 import java.util.function.UnaryOperator;
 
 /**
- * The observation after a step has taken full effect: objects are applied, a new instance is ready, its server serves, and
- * the servers have elected a leader if they had to.
+ * Computes the observation after a step has taken full effect: objects are applied, a new instance is ready, its server
+ * serves, and the servers have elected a leader if necessary.
  *
- * <p>Its model of elections holds only while all servers have the same data: the voter with the highest id wins. The order of
- * steps depends on that only where a leader has to leave.
+ * <p>The election model, in which the voter with the highest id wins, is accurate only while all servers have the same
+ * data. It affects the order of steps only when a leader has to leave.
  *
- * @param wanted the revision that instances get after the objects of the spec are applied
+ * @param desiredRevision the revision that instances get once the spec's objects are applied
  * @param now the time of the effect
  */
-record StepEffect(Observed observed, Desired desired, Revision wanted, Instant now)
+record StepEffect(Observed observed, Desired desired, Revision desiredRevision, Instant now)
         implements Step.PlatformVisitor<Observed, RuntimeException> {
 
-    /** Any port: nothing connects to a server of a forecast. */
+    /** An arbitrary port, because nothing connects to a forecast's servers. */
     private static final int CLIENT_PORT = 2181;
 
     @Override
     public Observed visit(EnsembleStep.Apply step) {
         int replicas = Math.max(step.replicas(), observed.replicas().count());
         Optional<Unreleased> unreleased = observed.revisions().unreleased();
-        boolean holds = unreleased.isPresent() && !step.releases();
+        boolean keepsTemplate = unreleased.isPresent() && !step.releases();
         Revision target = observed.target()
-                .filter(present -> holds)
-                .orElseGet(() -> WantedRevision.of(desired, observed, wanted).now());
+                .filter(present -> keepsTemplate)
+                .orElseGet(() -> WantedRevision.of(desired, observed, desiredRevision).now());
         List<ObjectState> objects =
-                unreleased.filter(pending -> !holds).map(Unreleased::objects).orElse(observed.objects());
+                unreleased.filter(pending -> !keepsTemplate).map(Unreleased::objects).orElse(observed.objects());
         List<Member> members = new ArrayList<>(observed.members());
-        for (int place = 0; place < replicas; place++) {
-            createInstance(members, desired.firstId() + place, target);
+        for (int ordinal = 0; ordinal < replicas; ordinal++) {
+            createInstance(members, desired.firstId() + ordinal, target);
         }
-        Observed applied = observed.withObjects(applied(objects, step, !holds))
+        Observed applied = observed.withObjects(applied(objects, step, !keepsTemplate))
                 .withRevisions(new Revisions(
                         Optional.of(target),
-                        unreleased.filter(pending -> holds).map(pending -> afterOthers(pending, step)),
+                        unreleased.filter(pending -> keepsTemplate).map(pending -> withoutApplied(pending, step)),
                         Optional.empty()))
                 .withReplicas(new Replicas(replicas, observed.replicas().version()));
         boolean starts =
@@ -71,7 +71,7 @@ record StepEffect(Observed observed, Desired desired, Revision wanted, Instant n
         return applied.withMembers(starts ? started(members) : members);
     }
 
-    /** After a stop, the members of the membership start with their data. A new ensemble has none, and is bootstrapped. */
+    /** After a stop, the members start with their data. A new ensemble has no data, and is bootstrapped instead. */
     private List<Member> started(List<Member> created) {
         Situation situation = Situation.of(desired, observed, now);
         return situation.isBootstrapped()
@@ -79,8 +79,8 @@ record StepEffect(Observed observed, Desired desired, Revision wanted, Instant n
                 : created;
     }
 
-    /** The release no longer has to apply what this step has applied, except for the pod template. */
-    private Unreleased afterOthers(Unreleased pending, EnsembleStep.Apply step) {
+    /** Removes the objects that this step has applied from the pending release, except for the workload. */
+    private Unreleased withoutApplied(Unreleased pending, EnsembleStep.Apply step) {
         List<String> applied = step.objects().stream().map(ObjectState::label).toList();
         return new Unreleased(
                 pending.revision(),
@@ -96,7 +96,7 @@ record StepEffect(Observed observed, Desired desired, Revision wanted, Instant n
                 .toList();
         Unreleased pending = observed.revisions()
                 .unreleased()
-                .orElseGet(() -> new Unreleased(observed.target().orElse(wanted), objects));
+                .orElseGet(() -> new Unreleased(observed.target().orElse(desiredRevision), objects));
         return observed.withRevisions(new Revisions(Optional.of(step.to()), Optional.of(pending), Optional.empty()));
     }
 
@@ -120,7 +120,7 @@ record StepEffect(Observed observed, Desired desired, Revision wanted, Instant n
         return new ObjectState(object.kind(), object.name(), state, List.of(), "");
     }
 
-    /** Whether it is no volume that the transaction log leaves. */
+    /** False for a log volume that the spec no longer asks for. */
     private boolean isKept(Volume volume) {
         return !volume.isOfLog() || desired.spec().storage().log() != null;
     }
@@ -213,7 +213,7 @@ record StepEffect(Observed observed, Desired desired, Revision wanted, Instant n
                         .map(volume -> volume.from(Origin.FORMER))
                         .toList());
         return recreated.withRevisions(Revisions.released(
-                Optional.of(WantedRevision.of(desired, recreated, wanted).now())));
+                Optional.of(WantedRevision.of(desired, recreated, desiredRevision).now())));
     }
 
     @Override
@@ -249,9 +249,9 @@ record StepEffect(Observed observed, Desired desired, Revision wanted, Instant n
         return restarted(step.member()).withReplicas(new Replicas(replicas.count(), replicas.version(), others));
     }
 
-    /** The member is back with a blank disk, and does not serve yet. */
+    /** Returns the observation in which the member is back with a blank disk, and does not serve yet. */
     private Observed withBlankDisk(int id) {
-        Revision revision = observed.target().orElse(wanted);
+        Revision revision = observed.target().orElse(desiredRevision);
         List<Member> members = replaced(
                 id,
                 member -> new Member(
@@ -280,9 +280,9 @@ record StepEffect(Observed observed, Desired desired, Revision wanted, Instant n
         return restarted(step.member());
     }
 
-    /** Returns the observation when this member serves again, in a new instance. */
+    /** Returns the observation in which the member serves again, in a new instance. */
     Observed restarted(int id) {
-        Revision revision = observed.target().orElse(wanted);
+        Revision revision = observed.target().orElse(desiredRevision);
         List<Member> members = replaced(
                 id,
                 member -> new Member(

@@ -14,11 +14,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The revision that instances get when the objects are applied now. It is the last one, except while TLS between the servers is
- * turned on or off, or while the transaction log leaves its own volume, which take several revisions.
+ * The revision that instances get if the objects are applied now. Usually this is the final revision. Two changes need
+ * intermediate revisions: turning quorum TLS on or off, and moving the transaction log off its own volume.
  *
- * @param last the revision that instances get in the end
- * @param logLeaves whether the transaction log has a volume of its own that the spec does not ask for
+ * @param last the final revision
+ * @param logLeaves whether the transaction log has its own volume although the spec no longer asks for one
  */
 record WantedRevision(Observed observed, Revision last, boolean logLeaves) {
     static WantedRevision of(Desired desired, Observed observed, Revision last) {
@@ -27,7 +27,7 @@ record WantedRevision(Observed observed, Revision last, boolean logLeaves) {
         return new WantedRevision(observed, last, logLeaves);
     }
 
-    /** Whether no server has its transaction log on its own volume any more. */
+    /** Whether all servers have moved their transaction log off its own volume. */
     boolean logHasLeft() {
         return logLeaves
                 && observed.target()
@@ -38,22 +38,25 @@ record WantedRevision(Observed observed, Revision last, boolean logLeaves) {
                         .isPresent();
     }
 
-    /** Whether the present revision has served its purpose, and the next one can be applied. */
+    /** Whether the current intermediate revision is rolled out, so that the next one can be applied. */
     boolean isNext() {
-        return observed.target().isPresent() && next() != present();
+        return observed.target().isPresent() && nextMode() != currentMode();
     }
 
-    /** The platform has one revision for equal templates: a revert leads back to the former one. */
+    /**
+     * Returns the revision to apply. The platform gives equal templates the same revision, so a revert reuses the
+     * previous one.
+     */
     Revision now() {
-        Revision inMode = next() == QuorumTls.of(last.aspects()) ? last : revision(next());
-        Revision wanted =
+        Revision inMode = nextMode() == QuorumTls.of(last.aspects()) ? last : revision(nextMode());
+        Revision candidate =
                 logLeaves ? new Revision(inMode.id() + "-log-leaves", LogVolume.leaving(inMode.aspects())) : inMode;
         return instances()
-                .filter(instance -> instance.aspects().equals(wanted.aspects()))
+                .filter(instance -> instance.aspects().equals(candidate.aspects()))
                 .map(instance -> new Revision(instance.revision(), instance.aspects()))
                 .findFirst()
-                .or(() -> observed.target().filter(target -> target.aspects().equals(wanted.aspects())))
-                .orElse(wanted);
+                .or(() -> observed.target().filter(target -> target.aspects().equals(candidate.aspects())))
+                .orElse(candidate);
     }
 
     private Revision revision(QuorumTls mode) {
@@ -67,11 +70,11 @@ record WantedRevision(Observed observed, Revision last, boolean logLeaves) {
         return new Revision(last.id() + "-" + mode, aspects);
     }
 
-    private QuorumTls next() {
-        return present().next(peers(), observed.replicas().count(), QuorumTls.of(last.aspects()));
+    private QuorumTls nextMode() {
+        return currentMode().next(peers(), observed.replicas().count(), QuorumTls.of(last.aspects()));
     }
 
-    private QuorumTls present() {
+    private QuorumTls currentMode() {
         return observed.target()
                 .map(target -> QuorumTls.of(target.aspects()))
                 .orElseGet(() -> QuorumTls.closest(peers(), QuorumTls.of(last.aspects())));

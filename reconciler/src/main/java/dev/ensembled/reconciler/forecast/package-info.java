@@ -1,5 +1,5 @@
 /**
- * The rollout, run forward over a model of its own steps: what would happen, to which server and in which order. Imports
- * {@code cycle} and everything before it.
+ * Predicts which steps a rollout would take, on which servers and in which order, by running it against a model.
+ * Imports {@code cycle} and everything before it.
  */
 package dev.ensembled.reconciler.forecast;
