@@ -9,11 +9,12 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * What a commit would do to all ensembles, as a document: its JSON form is an interface, whose fields are only added.
+ * What a commit would do to all ensembles. The JSON form is a public interface, so fields may be added but never
+ * changed or removed.
  *
- * @param violations of the files; an ensemble whose document has one keeps its last good spec
- * @param ensembles that the commit changes, ordered by id, then the others
- * @param notes what was left out of the plan, for people
+ * @param violations the files' validation errors; an ensemble with an invalid document keeps its last good spec
+ * @param ensembles the ensembles that the commit changes, ordered by id, then the others
+ * @param notes messages about what was left out of the plan
  */
 @JsonPropertyOrder({"apiVersion", "kind", "result", "violations", "ensembles", "notes"})
 public record CommitPlan(
@@ -24,20 +25,20 @@ public record CommitPlan(
         List<EnsemblePlan> ensembles,
         List<String> notes) {
 
-    /** The version of this document, which commands of other versions compare; not that of the resource. */
+    /** The version of this document, which is independent of the CRD's. Other versions of the CLI check it. */
     private static final String API_VERSION = "ensembled.dev/v1alpha1";
 
     private static final String KIND = "Plan";
 
-    /** The summary of a plan, with the exit code of a command that shows it. */
+    /** The overall result, with the CLI's exit code for it. */
     public enum Result {
         /** There is nothing to do. */
         NO_CHANGES(0),
         /** There are steps to take. */
         CHANGES(2),
-        /** A file has violations. */
+        /** A file has validation errors. */
         INVALID(1),
-        /** All files are valid, and a change is refused. */
+        /** All files are valid, but a change is rejected. */
         REFUSED(3);
 
         private final int exitCode;
@@ -57,7 +58,7 @@ public record CommitPlan(
         notes = List.copyOf(notes);
     }
 
-    /** Returns the document, with the result that follows from its parts. */
+    /** Returns a plan whose result is derived from its parts. */
     public static CommitPlan of(List<Violation> violations, List<EnsemblePlan> ensembles, List<String> notes) {
         return new CommitPlan(API_VERSION, KIND, result(violations, ensembles), violations, ensembles, notes);
     }
@@ -73,8 +74,8 @@ public record CommitPlan(
     }
 
     /**
-     * Returns the part of the plan that is about these files: what else is in the repository or in the store is not caused by
-     * their change.
+     * Returns the part of the plan that concerns the given files. Changing those files does not cause anything else
+     * that is in the repository or the store.
      */
     public CommitPlan about(Predicate<String> files) {
         List<Violation> own =
@@ -99,7 +100,7 @@ public record CommitPlan(
                 Stream.concat(notes.stream(), moreNotes.stream()).toList());
     }
 
-    /** Whether this program knows the form of the document; another version of ensembled may have written it. */
+    /** Whether this version understands the document, which a different version of ensembled may have written. */
     @JsonIgnore
     public boolean isKnown() {
         return API_VERSION.equals(apiVersion) && KIND.equals(kind) && result != null;

@@ -15,16 +15,16 @@ import java.util.OptionalLong;
 /**
  * What a commit would do to one ensemble.
  *
- * @param file that defines it, or defined it
- * @param reason why this action is taken, for people; null if the action says everything
+ * @param file the file that defines or defined the ensemble
+ * @param reason why the action is taken, for display; null if the action needs no explanation
  * @param relocation null if the definition neither moves nor looks like a rename
- * @param changes of the spec, ordered by path
- * @param steps in the order in which they would be taken, each as if the one before had succeeded
- * @param ending how the rollout would end; null if there is none
- * @param afterGate what would follow if the gate that holds it were open; null if no gate does, or that is unknown
- * @param evictions of the pods that would be restarted, tried without evicting them
- * @param findings of the vital signs; empty unless a server would be restarted
- * @param notes what people should know of the definition
+ * @param changes the changes to the spec, ordered by path
+ * @param steps the steps in order, each assuming that the previous one succeeded
+ * @param ending how the rollout would end; null if there is no rollout
+ * @param afterGate what would follow if the blocking gate were open; null if no gate blocks, or if this is unknown
+ * @param evictions the dry-run evictions of the pods that would be restarted
+ * @param findings the vital sign findings; empty unless a server would be restarted
+ * @param notes validation warnings about the definition
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record EnsemblePlan(
@@ -41,23 +41,23 @@ public record EnsemblePlan(
         List<ReportedFinding> findings,
         List<String> notes) {
 
-    /** By what changes most, then by id. */
+    /** Orders by impact, highest first, then by id. */
     public static final Comparator<EnsemblePlan> ORDER =
             Comparator.comparing(EnsemblePlan::action).thenComparing(EnsemblePlan::id);
 
     /** What happens to the accepted spec of an ensemble. */
     public enum Action {
-        /** The change is refused, and the last good spec stays in force. */
+        /** The change is rejected, and the last good spec stays in force. */
         REFUSE,
         /** The ensemble is removed. */
         REMOVE,
-        /** No file defines the ensemble any more: it keeps running until a person confirms its removal. */
+        /** No file defines the ensemble any more. It keeps running until the user confirms its removal. */
         AWAIT_REMOVAL,
         /** The ensemble does not exist yet. */
         CREATE,
         /** The spec changes. */
         UPDATE,
-        /** The ensemble keeps running, and no file defines it any more. */
+        /** No file defines the ensemble any more, and it keeps running. */
         ORPHAN,
         /** The file cannot be accepted: the last good spec stays in force. */
         HOLD,
@@ -75,15 +75,18 @@ public record EnsemblePlan(
         notes = notes == null ? List.of() : List.copyOf(notes);
     }
 
-    /** Returns the plan of an ensemble for which no step follows. */
+    /** Returns a plan without steps. */
     public static EnsemblePlan without(EnsembleId id, String file, Action action, String reason) {
         return new EnsemblePlan(
                 id, file, action, reason, null, List.of(), List.of(), null, null, List.of(), List.of(), List.of());
     }
 
-    /** Returns this plan with the notes of the definition: all where it is new, and those of its spec where that changes. */
-    public EnsemblePlan with(List<Violation> ofFile) {
-        List<String> shown = ofFile.stream()
+    /**
+     * Returns this plan with validation warnings: all of them for a new ensemble, and those about the spec for an
+     * update.
+     */
+    public EnsemblePlan with(List<Violation> warnings) {
+        List<String> shown = warnings.stream()
                 .filter(note -> action == Action.CREATE
                         || (action == Action.UPDATE && note.field().startsWith("spec.")))
                 .map(Violation::toString)
@@ -104,13 +107,13 @@ public record EnsemblePlan(
                 id, file, action, reason, relocation, changes, steps, ending, afterGate, evictions, shown, notes);
     }
 
-    /** Whether the change is refused. */
+    /** Whether the change is rejected. */
     @JsonIgnore
     public boolean isRefused() {
         return action == Action.REFUSE || (ending != null && ending.kind() == PlannedEnding.Kind.REFUSED);
     }
 
-    /** Returns why the change is refused; empty if it is not. */
+    /** Returns why the change is rejected; empty if it is not. */
     @JsonIgnore
     public String refusal() {
         if (!isRefused()) {
@@ -119,7 +122,7 @@ public record EnsemblePlan(
         return Objects.requireNonNullElse(action == Action.REFUSE ? reason : ending.reason(), "");
     }
 
-    /** Whether people want to see it: something changes, or there is something to say. */
+    /** Whether the plan is worth showing: it changes something, or has a reason to report. */
     @JsonIgnore
     public boolean isOfInterest() {
         return changesAnything() || reason != null;
@@ -135,7 +138,7 @@ public record EnsemblePlan(
         return steps.stream().filter(PlannedStep::restart).count();
     }
 
-    /** How long the restarts are expected to take together, in seconds; empty if the duration of one is unknown. */
+    /** The expected total duration of the restarts in seconds; empty if any of them has no estimate. */
     @JsonIgnore
     public OptionalLong expectedSeconds() {
         List<PlannedStep> restarts = steps.stream().filter(PlannedStep::restart).toList();

@@ -4,12 +4,12 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Objects;
 
 /**
- * Whether an instance could be evicted now. The trial evicts nothing, and promises nothing for later.
+ * The result of a dry-run eviction. It says only whether the instance could be evicted now.
  *
- * @param instance the pod, or the process
- * @param allowed whether every disruption budget and admission controller allows it
- * @param blockedBy the gate that would hold the restart; null if it is allowed
- * @param message the answer of the platform, with the name of the budget; null if it is allowed
+ * @param instance the name of the pod or process
+ * @param allowed whether every PDB and admission controller allows the eviction
+ * @param blockedBy the gate that would hold the restart; null if the eviction is allowed
+ * @param message the platform's response, which names the PDB; null if the eviction is allowed
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record EvictionTrial(int member, String instance, boolean allowed, String blockedBy, String message) {

@@ -8,18 +8,18 @@ import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /**
- * Writes a plan as Markdown, for a comment on a pull request. The files are from outside, so every text is either in a code
- * span, or has no character that Markdown, HTML or a forge interprets.
+ * Renders a plan as Markdown for a pull request comment. The files are untrusted input, so every text is either put in
+ * a code span or has all characters escaped that Markdown, HTML or a Git provider would interpret.
  */
 public final class PlanMarkdown {
-    /** Forges refuse longer comments: GitHub at 65,536 characters. */
+    /** Git providers limit the length of comments, GitHub to 65,536 characters. */
     private static final int MAX_CHARACTERS = 60_000;
 
     private static final int MAX_VIOLATIONS = 50;
 
     private final StringBuilder out = new StringBuilder();
 
-    /** The number of the last row of a table of steps. */
+    /** The number of the last step row that was written. */
     private int row;
 
     private PlanMarkdown() {}
@@ -28,14 +28,14 @@ public final class PlanMarkdown {
     public static String of(CommitPlan plan) {
         PlanMarkdown markdown = new PlanMarkdown();
         markdown.write(plan);
-        return markdown.bounded();
+        return markdown.truncated();
     }
 
     private void line(String text) {
         out.append(text).append('\n');
     }
 
-    private String bounded() {
+    private String truncated() {
         if (out.length() <= MAX_CHARACTERS) {
             return out.toString();
         }
@@ -72,12 +72,12 @@ public final class PlanMarkdown {
                             + cell(change.after()) + " |"));
         }
         row = 0;
-        table(plan.steps());
-        ending(plan);
+        writeTable(plan.steps());
+        writeEnding(plan);
         if (plan.afterGate() != null) {
             line("\n" + text(PlanSummary.of(plan.afterGate())) + ":");
-            table(plan.afterGate().steps());
-            held(plan.afterGate().ending());
+            writeTable(plan.afterGate().steps());
+            writeHold(plan.afterGate().ending());
         }
         plan.evictions().stream()
                 .filter(trial -> !trial.allowed())
@@ -86,7 +86,7 @@ public final class PlanMarkdown {
         plan.notes().forEach(note -> line("\nNote: " + text(note)));
     }
 
-    private void table(List<PlannedStep> steps) {
+    private void writeTable(List<PlannedStep> steps) {
         if (!steps.isEmpty()) {
             line(
                     "\n| | Step | Role | Why | More voters that may fail | Takes |\n| --- | --- | --- | --- | --- | --- |");
@@ -103,7 +103,7 @@ public final class PlanMarkdown {
                 + text(PlanSummary.takes(step)) + " |");
     }
 
-    private void ending(EnsemblePlan plan) {
+    private void writeEnding(EnsemblePlan plan) {
         PlannedEnding ending = plan.ending();
         if (ending == null) {
             return;
@@ -114,11 +114,11 @@ public final class PlanMarkdown {
                 line("\nThe restarts take about " + PlanSummary.duration(expected.getAsLong()) + " together.");
             }
         } else {
-            held(ending);
+            writeHold(ending);
         }
     }
 
-    private void held(PlannedEnding ending) {
+    private void writeHold(PlannedEnding ending) {
         if (ending.kind() != Kind.DONE) {
             line("\n**" + PlanSummary.of(ending) + "**: " + text(orEmpty(ending.reason())));
         }
@@ -128,7 +128,7 @@ public final class PlanMarkdown {
         return Objects.requireNonNullElse(text, "");
     }
 
-    /** A code span in a table, which ends at a bar that is not escaped. */
+    /** A code span for a table cell. Pipes are escaped, because they would end the cell. */
     private static String cell(String raw) {
         return raw == null ? "" : code(raw).replace("|", "\\|");
     }

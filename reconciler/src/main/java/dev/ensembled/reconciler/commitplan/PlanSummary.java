@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The short texts of a plan, which every form of it uses. */
+/** The short texts that all renderings of a plan share. */
 public final class PlanSummary {
     private static final long MINUTE = 60;
     private static final String WINDOW = Gate.WINDOW.toString();
@@ -85,12 +85,15 @@ public final class PlanSummary {
         return takes(plan, StepKind.StartingServers) ? ", all servers start" : "";
     }
 
-    /** Also if the steps end before the stop, as at a member that is down: an approval is then all that it takes. */
+    /**
+     * Also true if the planned steps end before the stop, for example at a member that is down. An approval is then all
+     * that the stop needs.
+     */
     private static boolean isOutage(EnsemblePlan plan) {
-        boolean asks = plan.changes().stream()
+        boolean requestsStop = plan.changes().stream()
                 .anyMatch(change -> change.path().equals("stopped") && "true".equals(change.after()));
         return takes(plan, StepKind.StoppingServers)
-                || (asks
+                || (requestsStop
                         && plan.action() == Action.UPDATE
                         && !plan.isRefused()
                         && !takes(plan, StepKind.KeepingStopped));
@@ -104,12 +107,12 @@ public final class PlanSummary {
                 .anyMatch(step -> step.kind().equals(kind.name()));
     }
 
-    /** Returns when the steps after a gate are taken. */
+    /** Returns the condition under which the steps after a gate are taken. */
     private static String condition(PlannedContinuation after) {
         return "once " + gates(after) + (after.gates().size() == 1 ? " is open" : " are open");
     }
 
-    /** Returns what the steps after a gate assume, as a title. */
+    /** Returns the title for the steps after a gate. */
     public static String of(PlannedContinuation after) {
         return "As if " + gates(after) + " were open";
     }
@@ -129,7 +132,7 @@ public final class PlanSummary {
         };
     }
 
-    /** Returns why a step is taken; empty if its description says everything. */
+    /** Returns the reasons for a restart; empty for other steps. */
     public static String why(PlannedStep step) {
         return step.reasons().isEmpty()
                 ? ""
@@ -144,7 +147,7 @@ public final class PlanSummary {
         return step.expectedSeconds() == null ? "unknown" : "about " + duration(step.expectedSeconds());
     }
 
-    /** Returns what a step waits for before it: a window of the calendar has a time, and other gates have a duration. */
+    /** Describes a timed wait: with its end time for a maintenance window, and with its duration for other gates. */
     public static String of(PlannedStep.TimedGate wait) {
         return wait.gate() + (WINDOW.equals(wait.gate()) ? ", until " + wait.until() : ", " + duration(wait.seconds()));
     }

@@ -5,11 +5,11 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 
 /**
- * What would follow the steps of a plan that a gate holds, as if the gate were open.
+ * The steps that would follow if the gate that holds a plan were open.
  *
- * @param gates that are assumed to be open, in the order in which they would hold the rollout
- * @param steps numbered after those of the plan
- * @param ending how the rollout would end then
+ * @param gates the gates that are assumed to be open, in the order in which they would hold the rollout
+ * @param steps the steps, whose numbers continue those of the plan
+ * @param ending how the rollout would then end
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record PlannedContinuation(List<String> gates, List<PlannedStep> steps, PlannedEnding ending) {

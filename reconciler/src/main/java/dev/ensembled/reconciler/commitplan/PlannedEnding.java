@@ -7,22 +7,22 @@ import java.util.Objects;
 /**
  * How the rollout would end.
  *
- * @param gate that would hold it; null if none would
- * @param reason why it would end so, and what to do, for people; null if it would be done
- * @param docs where the gate is described; null if there is none
+ * @param gate the gate that would hold the rollout; null if none would
+ * @param reason the explanation and remedy, for display; null if the rollout would complete
+ * @param docs a link to the gate's documentation; null if there is no gate
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record PlannedEnding(Kind kind, String gate, String reason, String docs) {
 
     /** How a rollout may end. */
     public enum Kind {
-        /** Everything would be as the spec says. */
+        /** The ensemble would match its spec. */
         DONE,
-        /** A gate would hold it that opens by a change of the ensemble or of the cluster. */
+        /** A gate would hold the rollout until the ensemble or the cluster changes. */
         HELD,
-        /** A gate would hold it until a person acts. */
+        /** A gate would hold the rollout until the user acts. */
         STALLED,
-        /** The spec would be refused, and nothing would change. */
+        /** The spec would be rejected, and nothing would change. */
         REFUSED
     }
 

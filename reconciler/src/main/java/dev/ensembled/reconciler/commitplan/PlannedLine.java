@@ -21,15 +21,15 @@ import java.util.stream.Collectors;
 public final class PlannedLine {
     private static final int SHORT_COMMIT = 10;
     private static final int SHOWN_CHANGES = 5;
-    private static final int LONGEST_VALUE = 60;
+    private static final int MAX_VALUE_LENGTH = 60;
 
     private PlannedLine() {}
 
     /**
      * Returns the line.
      *
-     * @param forecast after the objects of the spec were applied
-     * @param continuation as if the gate that ends the forecast were open
+     * @param forecast the forecast after the spec's objects were applied
+     * @param continuation what would follow if the gate that ends the forecast were open
      */
     public static String of(
             String commit, List<SpecChange> changes, Forecast forecast, Optional<Continuation> continuation) {
@@ -106,7 +106,7 @@ public final class PlannedLine {
     }
 
     private static String value(Optional<String> value) {
-        return value.map(text -> text.length() > LONGEST_VALUE ? text.substring(0, LONGEST_VALUE) + "..." : text)
+        return value.map(text -> text.length() > MAX_VALUE_LENGTH ? text.substring(0, MAX_VALUE_LENGTH) + "..." : text)
                 .orElse("(unset)");
     }
 }

@@ -15,18 +15,18 @@ import java.util.function.Function;
 /**
  * One step of a plan.
  *
- * @param number from 1
- * @param kind of the step, in CamelCase, as the reasons of conditions have it
- * @param step what is done, for people
- * @param member that the step is about; null if it is about several members, or none
- * @param role of the member before the step; null if it does not serve
- * @param restart whether the step ends the member's server, which comes back afterwards
- * @param reasons of a restart
- * @param because why the step is taken, for people
- * @param votersThatMayFail how many more voters may fail while the step is taken, whichever they are, without losing the
- *     quorum; negative if there is no quorum, null before the ensemble is bootstrapped
- * @param waits the gates that have to open first, and open by time
- * @param expectedSeconds how long a restart took before; null if it is unknown, or no restart
+ * @param number the position in the plan, starting at 1
+ * @param kind the kind of step in CamelCase, as in the reasons of conditions
+ * @param step the human-readable description
+ * @param member the affected member; null if the step affects several members or none
+ * @param role the member's role before the step; null if it does not serve
+ * @param restart whether the step restarts the member's server
+ * @param reasons the reasons for a restart
+ * @param because why the step is taken, for display
+ * @param votersThatMayFail how many more voters may fail during the step without losing the quorum, in the worst case;
+ *     negative if there is no quorum, and null before the bootstrap
+ * @param waits the timed gates that have to open first
+ * @param expectedSeconds the estimated duration of a restart; null if unknown, or if the step is not a restart
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record PlannedStep(
@@ -43,15 +43,15 @@ public record PlannedStep(
         Long expectedSeconds) {
 
     /**
-     * A gate that opens by time.
+     * A gate that opens with time.
      *
-     * @param until when it would open if the steps before took no time, in ISO 8601
-     * @param seconds how long this gate alone is waited for
-     * @param docs where the gate is described
+     * @param until when the gate would open if the previous steps took no time, in ISO 8601
+     * @param seconds the wait for this gate alone
+     * @param docs a link to the gate's documentation
      */
     public record TimedGate(String gate, String until, long seconds, String docs) {}
 
-    /** The kind of a sanity test, which is between all other steps. */
+    /** The kind of the sanity test, which runs between all other steps. */
     private static final String SANITY_TEST = "RunningSanityTest";
 
     public PlannedStep {
@@ -59,7 +59,7 @@ public record PlannedStep(
         waits = waits == null ? List.of() : List.copyOf(waits);
     }
 
-    /** Whether people want to see the step in a table. */
+    /** Whether the step is worth a row in a table. */
     @JsonIgnore
     public boolean isOfInterest() {
         return !SANITY_TEST.equals(kind);

@@ -5,21 +5,21 @@ import dev.ensembled.reconciler.spec.model.EnsembleId;
 import java.util.Objects;
 
 /**
- * What the definition of an ensemble looks like when the commit is compared with what is stored.
+ * A move or an apparent rename of an ensemble's definition, found by comparing the commit with the store.
  *
- * @param ensemble the other one, for a rename; null for a move
- * @param file the former file for a move; the file of the other ensemble for a rename
+ * @param ensemble the other ensemble of a rename; null for a move
+ * @param file the previous file of a move, or the other ensemble's file of a rename
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Relocation(Kind kind, EnsembleId ensemble, String file) {
 
     /** What was changed. */
     public enum Kind {
-        /** The ensemble is defined in another file, and stays the same. */
+        /** The same ensemble is now defined in a different file. */
         MOVED_FROM,
         /** The ensemble would be created, and looks like the new name of one that is no longer defined. */
         RENAMED_FROM,
-        /** The ensemble is no longer defined, and looks like the former name of one that would be created. */
+        /** The ensemble is no longer defined, and looks like the old name of one that would be created. */
         RENAMED_TO
     }
 

@@ -17,13 +17,13 @@ import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 
 /**
- * Recognizes renames: an ensemble that is no longer defined, beside one that did not exist before. The name and the namespace of
- * an ensemble are immutable, so that a rename creates a second ensemble, without the data of the first one. Each ensemble is part of
- * one rename at most; the surest signs are looked for first: the same name in another namespace, then the same file, then an
- * equal spec. Pure.
+ * Detects apparent renames: one ensemble disappears from the repository while a new one appears. The name and namespace
+ * of an ensemble are immutable, so a rename creates a second ensemble without the data of the first. Each ensemble is
+ * matched at most once, by the strongest evidence first: the same name in a different namespace, then the same file,
+ * then an equal spec. Pure.
  */
 final class Renames {
-    private static final List<BiPredicate<Gone, Found>> SIGNS = List.of(
+    private static final List<BiPredicate<Gone, Found>> HEURISTICS = List.of(
             (gone, created) -> gone.id().name().equals(created.id().name()),
             (gone, created) -> created.path().equals(gone.file()),
             (gone, created) -> created.resource().getSpec().equals(gone.spec()));
@@ -34,7 +34,8 @@ final class Renames {
     /**
      * An ensemble that is no longer defined.
      *
-     * @param fate what happens to it; empty if it is held, so that the other ensemble is not accepted either
+     * @param fate what happens to the ensemble; empty if it is held, in which case its replacement is not accepted
+     *     either
      */
     private record Gone(EnsembleId id, String file, EnsembleSpec spec, Optional<String> fate) {}
 
@@ -57,19 +58,19 @@ final class Renames {
                         fate(change)))
                 .toList());
         Renames renames = new Renames();
-        SIGNS.forEach(sign -> renames.match(
+        HEURISTICS.forEach(heuristic -> renames.match(
                 gone,
                 created,
-                (one, other) -> one.fate().isPresent() == changed.contains(other.id()) && sign.test(one, other)));
+                (old, candidate) -> old.fate().isPresent() == changed.contains(candidate.id()) && heuristic.test(old, candidate)));
         return renames;
     }
 
-    private void match(List<Gone> gone, List<Found> created, BiPredicate<Gone, Found> sign) {
-        for (Gone one : List.copyOf(gone)) {
-            created.stream().filter(other -> sign.test(one, other)).findFirst().ifPresent(other -> {
-                gone.remove(one);
-                created.remove(other);
-                add(one, other);
+    private void match(List<Gone> gone, List<Found> created, BiPredicate<Gone, Found> heuristic) {
+        for (Gone old : List.copyOf(gone)) {
+            created.stream().filter(candidate -> heuristic.test(old, candidate)).findFirst().ifPresent(candidate -> {
+                gone.remove(old);
+                created.remove(candidate);
+                add(old, candidate);
             });
         }
     }
@@ -121,7 +122,7 @@ final class Renames {
         return Optional.ofNullable(relocations.get(id));
     }
 
-    /** Returns what a person has to know about the rename of which this ensemble is part, as a clause. */
+    /** Returns a warning, as a clause, if the ensemble is part of a rename. */
     Optional<String> advice(EnsembleId id) {
         return Optional.ofNullable(advice.get(id));
     }

@@ -16,10 +16,11 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * What a commit does to the accepted spec of one ensemble: the part of its plan for which no server is asked.
+ * What a commit does to the accepted spec of one ensemble. This part of the plan needs no observation of the servers.
  *
- * @param reason null if the action says everything
- * @param wanted the spec that would be in force, if the commit changes it or what is enforced
+ * @param reason null if the action needs no explanation
+ * @param wanted the spec that would be in force; present if the commit changes the stored spec or overwrites an edit of
+ *     it
  * @param relocation null if the definition neither moves nor looks like a rename
  */
 public record SpecPlan(
@@ -51,7 +52,7 @@ public record SpecPlan(
         return plan(List.of(), null, null, List.of());
     }
 
-    /** Returns the plan for a change that the store or the platform refuses. */
+    /** Returns the plan for a change that the store or the platform rejects. */
     public EnsemblePlan refused(String why) {
         return new SpecPlan(id, file, Action.REFUSE, why, changes, Optional.empty(), relocation).withoutSteps();
     }
@@ -65,9 +66,10 @@ public record SpecPlan(
     /**
      * Returns the plan with the steps of a forecast.
      *
-     * @param continuation as if the gate that ends the forecast were open; empty if it cannot be made
-     * @param restartDuration how long a restart of a member in a role took before
-     * @param evictions tried for the members that the forecast restarts
+     * @param continuation what would follow if the gate that ends the forecast were open; empty if that cannot be
+     *     predicted
+     * @param restartDuration the estimated duration of a restart, by the member's role
+     * @param evictions the dry-run evictions of the members that the forecast restarts
      */
     public EnsemblePlan with(
             Forecast forecast,

@@ -20,14 +20,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Derives from what a commit changes in the store what it does to the spec of each ensemble. Pure. */
+/** Derives each ensemble's {@link SpecPlan} from the changes that a commit would make to the store. Pure. */
 public final class SpecPlans {
     private final Map<EnsembleId, StoredEnsemble> stored = new HashMap<>();
     private final AcceptanceResult decided;
 
     private SpecPlans(AcceptanceResult decided, Collection<StoredEnsemble> stored) {
         this.decided = decided;
-        stored.forEach(one -> this.stored.put(one.id(), one));
+        stored.forEach(ensemble -> this.stored.put(ensemble.id(), ensemble));
     }
 
     /** Returns a plan for each ensemble that the commit defines or changes. */
@@ -78,7 +78,7 @@ public final class SpecPlans {
                         await.id(),
                         await.source().path(),
                         Action.AWAIT_REMOVAL,
-                        awaits(await.source().removal()),
+                        pendingRemovalReason(await.source().removal()),
                         List.of(),
                         Optional.empty(),
                         null);
@@ -91,8 +91,8 @@ public final class SpecPlans {
         return new SpecPlan(change.id(), source.path(), action, source.message(), List.of(), Optional.empty(), null);
     }
 
-    /** A plan has no commit that a confirmation could name. */
-    private static String awaits(PendingRemoval removal) {
+    /** Explains a pending removal. It cannot quote the confirmation command, because a plan has no commit id. */
+    private static String pendingRemovalReason(PendingRemoval removal) {
         String why = removal.ensembles() > 1
                 ? "the commit removes " + removal.ensembles() + " ensembles"
                 : "ensembled follows another source now, which does not define it";
@@ -105,13 +105,13 @@ public final class SpecPlans {
     }
 
     private SpecPlan accepted(Change.Accept accept) {
-        EnsembleSpec wanted = accept.resource().getSpec();
+        EnsembleSpec newSpec = accept.resource().getSpec();
         String file = accept.source().path();
         Optional<StoredEnsemble> before = Optional.ofNullable(stored.get(accept.id()));
         if (before.isEmpty()) {
-            return new SpecPlan(accept.id(), file, Action.CREATE, null, List.of(), Optional.of(wanted), null);
+            return new SpecPlan(accept.id(), file, Action.CREATE, null, List.of(), Optional.of(newSpec), null);
         }
-        List<FieldChange> changes = SpecChange.between(before.get().spec(), wanted).stream()
+        List<FieldChange> changes = SpecChange.between(before.get().spec(), newSpec).stream()
                 .map(FieldChange::of)
                 .toList();
         Optional<String> moved = before.get().source().map(SourceStatus::path).filter(path -> !path.equals(file));
@@ -122,9 +122,9 @@ public final class SpecPlans {
                         action,
                         reason(before.get(), moved),
                         changes,
-                        action == Action.KEEP ? Optional.empty() : Optional.of(wanted),
+                        action == Action.KEEP ? Optional.empty() : Optional.of(newSpec),
                         moved.map(Relocation::movedFrom).orElse(null))
-                .with(Optional.empty(), DataSettings.warning(before.get().spec(), wanted));
+                .with(Optional.empty(), DataSettings.warning(before.get().spec(), newSpec));
     }
 
     private static String reason(StoredEnsemble before, Optional<String> moved) {
