@@ -6,8 +6,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
- * Owns what a process keeps in memory for each ensemble. Every part gets its maps here, so that one call forgets an ensemble in all of
- * them: nothing leaks, and an ensemble that is created again under the same name inherits nothing. Thread-safe.
+ * Owns all per-ensemble state that a process keeps in memory. Every component gets its maps here, so that one call
+ * removes an ensemble from all of them. Nothing leaks, and an ensemble that is recreated under the same name inherits
+ * nothing. Thread-safe.
  */
 public final class InMemoryState {
     private final List<Consumer<EnsembleId>> maps = new CopyOnWriteArrayList<>();
@@ -18,15 +19,15 @@ public final class InMemoryState {
     }
 
     /**
-     * Returns a new, empty map whose values stand for work in progress.
+     * Returns a new, empty map whose values represent work in progress.
      *
-     * @param forgotten ends that work; called for an ensemble that had a value when it was forgotten
+     * @param onForget cancels that work; called when an ensemble that has a value is forgotten
      */
-    public <V> PerEnsemble<V> perEnsemble(Consumer<EnsembleId> forgotten) {
+    public <V> PerEnsemble<V> perEnsemble(Consumer<EnsembleId> onForget) {
         PerEnsemble<V> map = new PerEnsemble<>();
         maps.add(id -> {
             if (map.remove(id) != null) {
-                forgotten.accept(id);
+                onForget.accept(id);
             }
         });
         return map;
