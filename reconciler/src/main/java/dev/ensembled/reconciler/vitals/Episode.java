@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Abnormal readings that follow each other closely. A single one is no reason for an alarm, and a short pause between them does not end the
- * episode.
+ * A series of abnormal readings in close succession. A single reading is no cause for alarm, and a short gap does not
+ * end the episode.
  *
  * @param count how many events were counted
  * @param worst the highest measured value

@@ -23,14 +23,14 @@ import java.util.stream.Collectors;
 /**
  * Checks the {@linkplain VitalSign vital signs} of an ensemble against their {@link Limits}.
  *
- * <p>Findings do not flap. A sign that is already reported has a lower limit, and its finding is kept while the evidence is too thin to
- * clear it.
+ * <p>To keep findings from flapping, a sign that is already reported has a lower limit, and its finding is kept until
+ * there is enough evidence to clear it.
  *
- * @param observed with the status that was reported last
- * @param trends up to and including this observation
+ * @param observed the observation, including the last reported status
+ * @param trends the trends up to and including this observation
  */
 public record Examination(EnsembleSpec spec, Observed observed, Trends trends, Instant now) {
-    // Measured with ZooKeeper 3.9 (docs/performance.md#heap). An idle server needs the base for itself and its garbage.
+    // Measured with ZooKeeper 3.9 (docs/performance.md#heap). The base is what an idle server needs, including garbage.
     private static final long BASE_HEAP_BYTES = 8L << 20;
     private static final long BYTES_PER_ZNODE = 430;
     private static final long BYTES_PER_WATCH = 280;
@@ -78,16 +78,16 @@ public record Examination(EnsembleSpec spec, Observed observed, Trends trends, I
         Level level = new Level(Limits.VOLUME_PERCENT, Limits.VOLUME_ALMOST_FULL_PERCENT, reported);
         return above(level.limit(), member -> diskReport(member).percent()).map(found -> {
             DiskReport fullest = diskReport(found.worst());
-            boolean ofLog = spec.storage().log() != null && fullest.logPercent() > fullest.dataPercent();
+            boolean isLog = spec.storage().log() != null && fullest.logPercent() > fullest.dataPercent();
             return new Finding(
                     level.reason(found.value()),
                     "%s: the %s volume is %d %% full (limit %d %%). %s"
                             .formatted(
                                     found.names(),
-                                    ofLog ? "log" : "data",
+                                    isLog ? "log" : "data",
                                     found.value(),
                                     Limits.VOLUME_PERCENT,
-                                    Remedies.largerVolume(spec, ofLog)));
+                                    Remedies.largerVolume(spec, isLog)));
         });
     }
 
@@ -175,7 +175,10 @@ public record Examination(EnsembleSpec spec, Observed observed, Trends trends, I
                                         Remedies.lessLoad(spec))));
     }
 
-    /** The count starts again when a pod is replaced, so a reported finding keeps its message until the count is back at the limit. */
+    /**
+     * The count restarts when a pod is replaced, so a reported finding keeps its message until the count reaches the
+     * limit again.
+     */
     private Optional<Finding> elections(Optional<Finding> reported) {
         long count = trends.elections().at(now).count();
         if (count < Limits.ELECTIONS) {
@@ -241,7 +244,10 @@ public record Examination(EnsembleSpec spec, Observed observed, Trends trends, I
         }
     }
 
-    /** The two limits of something that fills up, in percent. A limit that has been crossed is lowered. */
+    /**
+     * The two thresholds of a resource that fills up, in percent. Once crossed, a threshold is lowered by the
+     * hysteresis.
+     */
     private record Level(int filling, int almostFull, Optional<Finding> reported) {
         int limit() {
             return reported.isPresent() ? filling - Limits.HYSTERESIS_PERCENT : filling;

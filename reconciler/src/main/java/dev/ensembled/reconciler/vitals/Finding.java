@@ -3,7 +3,7 @@ package dev.ensembled.reconciler.vitals;
 /**
  * A vital sign that is beyond its limit.
  *
- * @param reason of the condition; users are notified again when the reason changes
+ * @param reason the condition's reason; users are notified again when it changes
  * @param message the members, the measured value, the limit and a remedy
  */
 public record Finding(String reason, String message) {

@@ -4,10 +4,10 @@ import java.time.Duration;
 
 /** The limits of the vital signs. docs/troubleshooting.md lists them for users. */
 final class Limits {
-    /** A slow disk or a backlog must be seen this often, since a frozen node or a burst causes one such reading. */
+    /** How many readings must show a slow disk or a backlog. A frozen node or a burst causes only one. */
     static final int READINGS = 3;
 
-    /** ZooKeeper itself warns from this duration on. */
+    /** ZooKeeper's own warning threshold. */
     static final Duration FSYNC = Duration.ofSeconds(1);
 
     /** A server fails at about 90 %, and the estimate leaves out sessions, buffers and the waste of the garbage collector. */
@@ -34,7 +34,7 @@ final class Limits {
     /** One fault can cause two elections: one when it begins, and one when it ends. */
     static final int ELECTIONS = 3;
 
-    /** The rest lasts five days at 1,000 writes per second. */
+    /** The remaining zxids last five days at 1,000 writes per second. */
     static final int ZXID_PERCENT = 90;
 
     private Limits() {}

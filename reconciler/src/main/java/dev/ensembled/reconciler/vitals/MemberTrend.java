@@ -7,14 +7,14 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * What the counters of one server have shown. Servers report totals since their start, so only the difference between two readings
- * describes the present.
+ * What the counters of one server have shown. Servers report totals since their start, so only the difference between
+ * two readings describes the present.
  *
  * @param read when the last reading was taken
  * @param since when the server took the role that it had at the last reading
- * @param zxid at the last reading
- * @param load at the last reading
- * @param cachedWriteBytes the estimated heap that the newest transactions take, which the server caches for its followers
+ * @param zxid the zxid at the last reading
+ * @param load the load at the last reading
+ * @param cachedWriteBytes the estimated heap used by the recent transactions that the server caches for its followers
  * @param slowFsyncs readings whose mean fsync time was too long, in milliseconds
  * @param rejections connections that were rejected
  * @param backlog consecutive readings with a backlog, in requests
@@ -42,7 +42,7 @@ record MemberTrend(
     /** @param cacheSize how many transactions the server caches */
     MemberTrend after(Serving server, long cacheSize, Instant now) {
         Load next = server.load();
-        // An identical load is the same observation again: every reading adds to the responses.
+        // Every real reading increases the response count, so an identical load is a repeated observation.
         if (now.isBefore(read.plus(INTERVAL)) || next.equals(load)) {
             return this;
         }
@@ -70,7 +70,7 @@ record MemberTrend(
         return backlog.count() < Limits.READINGS ? Episode.NONE : backlog;
     }
 
-    /** New transactions push out their share of the cached ones. */
+    /** New transactions evict a proportional share of the cached bytes. */
     private long cachedWriteBytesAfter(Serving server, long cacheSize) {
         Load next = server.load();
         Total added = next.writes().since(load.writes());
@@ -88,12 +88,15 @@ record MemberTrend(
                 : cachedWriteBytes - cachedWriteBytes * transactions / Math.max(1, cacheSize) + bytes;
     }
 
-    /** Totals do not tell which writes were the last ones, unless all of them fit into the cache. */
+    /**
+     * Totals do not show which writes were the most recent, so an estimate is possible only if all writes fit into the
+     * cache.
+     */
     private static long cachedSinceStart(Load load, long cacheSize) {
         return load.writes().count() <= cacheSize ? heapOfWrites(load.writes().sum(), load.dataBytes()) : 0;
     }
 
-    /** A cached transaction holds its data twice, but shares one copy with the znode for as long as that has the same data. */
+    /** A cached transaction holds its data twice, but shares one copy with the znode until the znode changes. */
     private static long heapOfWrites(long bytes, long growthOfData) {
         return 2 * bytes - Math.max(0, Math.min(bytes, growthOfData));
     }

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The advice of each finding. It ends with YAML that can be merged into the ensemble's file. */
+/** The advice for each finding. Each text ends with YAML that can be merged into the ensemble's file. */
 final class Remedies {
     private static final String SERVER = "zookeeper";
     private static final long DEFAULT_MAX_CLIENT_CONNECTIONS = 60;
@@ -20,10 +20,10 @@ final class Remedies {
 
     private Remedies() {}
 
-    static String largerVolume(EnsembleSpec spec, boolean ofLog) {
-        String size = "size: " + doubled(spec.storage().bytes(ofLog));
+    static String largerVolume(EnsembleSpec spec, boolean isLog) {
+        String size = "size: " + doubled(spec.storage().bytes(isLog));
         return "A server exits when its volume is full. Expand the volumes: "
-                + snippet("storage", ofLog ? "log: {" + size + "}" : size);
+                + snippet("storage", isLog ? "log: {" + size + "}" : size);
     }
 
     static String fasterDisk(EnsembleSpec spec) {
@@ -43,7 +43,7 @@ final class Remedies {
             return risk + "The spec already has a heap of " + spec.jvm().heap() + ": let its rolling restart proceed";
         }
         String heap = doubled(Math.max(runningBytes, liveBytes));
-        // Memory that the spec sets itself does not follow the heap.
+        // Memory that the spec sets explicitly does not grow with the heap.
         boolean setsMemory = resource(spec, ResourceRequirements::getLimits, "memory")
                 .or(() -> resource(spec, ResourceRequirements::getRequests, "memory"))
                 .isPresent();
@@ -52,7 +52,9 @@ final class Remedies {
                 + (setsMemory ? ", " + resources(memory, true) : "") + "}";
     }
 
-    /** Begins with the limits, of which zero means none. ZooKeeper's counter does not distinguish the two limits. */
+    /**
+     * The text starts with both limits, because ZooKeeper's counter does not distinguish them. Zero means unlimited.
+     */
     static String moreConnections(EnsembleSpec spec) {
         long perAddress = setting(spec, "maxClientCnxns", DEFAULT_MAX_CLIENT_CONNECTIONS);
         long total = setting(spec, "maxCnxns", 0);

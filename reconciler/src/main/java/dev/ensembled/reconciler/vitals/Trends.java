@@ -21,11 +21,11 @@ public final class Trends {
     public static final Trends NONE = new Trends(0, Instant.EPOCH, 0, Episode.NONE, Map.of());
 
     /** An election this soon after a pod was replaced or the membership changed is part of that change. */
-    private static final Duration AFTERMATH = Duration.ofSeconds(30);
+    private static final Duration GRACE_PERIOD = Duration.ofSeconds(30);
 
     private static final long DEFAULT_COMMIT_LOG_COUNT = 500;
 
-    /** Identifies the instances and the membership. */
+    /** A hash of the instances and the membership version. */
     private final int lineup;
 
     private final Instant lineupSince;
@@ -45,17 +45,17 @@ public final class Trends {
     public Trends after(EnsembleSpec spec, Observed observed, Instant now) {
         Map<Integer, MemberTrend> updated = membersAfter(
                 DataSettings.number(spec, "commitLogCount").orElse(DEFAULT_COMMIT_LOG_COUNT), observed, now);
-        int seen = lineup(observed);
-        long current = observed.leader()
+        int currentLineup = lineup(observed);
+        long currentEpoch = observed.leader()
                 .flatMap(leader -> leader.server().serving())
                 .map(leader -> epoch(leader.zxid()))
                 .orElse(epoch);
-        if (seen != lineup) {
-            return new Trends(seen, now, current, Episode.NONE, updated);
+        if (currentLineup != lineup) {
+            return new Trends(currentLineup, now, currentEpoch, Episode.NONE, updated);
         }
-        boolean unexplained = epoch != 0 && current > epoch && now.isAfter(lineupSince.plus(AFTERMATH));
+        boolean unexplained = epoch != 0 && currentEpoch > epoch && now.isAfter(lineupSince.plus(GRACE_PERIOD));
         Episode counted = unexplained ? elections.plus(1, 0, now) : elections;
-        return new Trends(lineup, lineupSince, Math.max(epoch, current), counted, updated);
+        return new Trends(lineup, lineupSince, Math.max(epoch, currentEpoch), counted, updated);
     }
 
     private Map<Integer, MemberTrend> membersAfter(long cacheSize, Observed observed, Instant now) {
@@ -88,7 +88,7 @@ public final class Trends {
         return Optional.ofNullable(members.get(member.id()));
     }
 
-    /** The elections that no replaced pod and no reconfiguration explains. */
+    /** The elections that are not explained by a replaced pod or a reconfiguration. */
     Episode elections() {
         return elections;
     }
