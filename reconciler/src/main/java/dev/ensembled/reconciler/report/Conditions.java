@@ -28,13 +28,26 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The conditions as kstatus defines them: Ready when all is as wanted and the sanity test has passed, Reconciling while
- * a step is taken or a gate is closed, Stalled when a person must act. Available is independent of these: whether
- * clients are served at the moment. RemovalPending is there only while a removal waits for a confirmation, the
- * condition of a {@link VitalSign} only while it has a finding, and BackupFailing
- * only while there is no backup that should be there. ChangeRejected and ReleasePending are there while a change is blocked,
- * whatever is repaired meanwhile. Stopped is there while a stop is held, and from a stop on; a stopped ensemble is Ready, and has neither findings
- * nor backups. FaultTolerant is there while a voter has a node.
+ * Derives the status conditions. Ready, Reconciling and Stalled follow kstatus.
+ *
+ * <ul>
+ *   <li>Ready: the ensemble matches its spec and has passed the sanity test.
+ *   <li>Reconciling: a step is in progress, or a gate is closed.
+ *   <li>Stalled: user action is required.
+ *   <li>Available: clients are being served, regardless of the three conditions above.
+ * </ul>
+ *
+ * <p>The other conditions are present only while they apply.
+ *
+ * <ul>
+ *   <li>RemovalPending: a removal is waiting for a confirmation.
+ *   <li>The condition of a {@link VitalSign}: the sign has a finding.
+ *   <li>BackupFailing: an expected backup is missing.
+ *   <li>ChangeRejected and ReleasePending: a change is blocked, even if repairs continue.
+ *   <li>Stopped: a stop is blocked, or the ensemble has been stopped before. A stopped ensemble is Ready, and reports
+ *       neither findings nor missing backups.
+ *   <li>FaultTolerant: at least one voter has a node.
+ * </ul>
  */
 final class Conditions {
     static final String BACKUP_FAILING = "BackupFailing";
@@ -54,9 +67,9 @@ final class Conditions {
     }
 
     /**
-     * The conditions after an observation.
+     * Returns the conditions after an observation.
      *
-     * @param schedule of the backups; empty if there are none
+     * @param schedule the backup schedule; empty if backups are disabled
      */
     List<Condition> of(
             Situation situation,
@@ -76,8 +89,8 @@ final class Conditions {
         FaultTolerance.finding(situation, decision).map(this::tolerance).ifPresent(conditions::add);
         rejected.ifPresent(why -> conditions.add(condition(CHANGE_REJECTED, true, why.reason(), why.message())));
         releasePending(situation).ifPresent(conditions::add);
-        source.filter(one -> one.removal() != null)
-                .map(one -> condition("RemovalPending", true, "ConfirmationRequired", one.message()))
+        source.filter(status -> status.removal() != null)
+                .map(status -> condition("RemovalPending", true, "ConfirmationRequired", status.message()))
                 .ifPresent(conditions::add);
         if (runs) {
             conditions.addAll(findings(examination));
@@ -85,7 +98,7 @@ final class Conditions {
         Optional<Instant> started = stopped.filter(Conditions::followsAStop)
                 .map(condition -> Instant.parse(condition.lastTransitionTime()));
         schedule.filter(spec -> runs)
-                .flatMap(spec -> failing(spec, backups, started))
+                .flatMap(spec -> backupFailing(spec, backups, started))
                 .ifPresent(conditions::add);
         return List.copyOf(conditions);
     }
@@ -100,12 +113,12 @@ final class Conditions {
                 .toList();
     }
 
-    /** The conditions without an observation: those that only an observation changes stay as they were. */
+    /** Returns the conditions without an observation. Those that depend on one stay unchanged. */
     List<Condition> unobserved(Decision decision) {
         return unobserved(decision.accept(TEXT));
     }
 
-    /** The conditions of a stored spec that breaks a rule. */
+    /** Returns the conditions for an invalid stored spec. */
     List<Condition> invalid(String violations) {
         return unobserved(new Text(Progress.STALLED, "InvalidSpec", violations));
     }
@@ -128,7 +141,10 @@ final class Conditions {
                 condition("Stalled", stalled, stalled ? reason : "NotStalled", stalled ? message : ""));
     }
 
-    /** The condition stays after a start, since its time tells how long an outage and missing backups are expected. */
+    /**
+     * The Stopped condition remains after a start, because its transition time shows for how long an outage and missing
+     * backups are expected.
+     */
     private Optional<Condition> stopped(Situation situation, Decision decision) {
         Observed observed = situation.observed();
         if (Stop.isRecorded(situation)) {
@@ -152,10 +168,10 @@ final class Conditions {
         }
         return Stop.heldBy(situation)
                 .map(gate -> condition(STOPPED, false, gate.accept(TEXT).reason(), gate.reason()))
-                .or(() -> last.map(former -> condition(STOPPED, false, NOT_STOPPED, "")));
+                .or(() -> last.map(previous -> condition(STOPPED, false, NOT_STOPPED, "")));
     }
 
-    /** Any other reason is the gate of a stop that was only requested, which excuses no missing backup. */
+    /** Any other reason is the gate that blocks a requested stop, which does not excuse a missing backup. */
     private static boolean followsAStop(Condition stopped) {
         return stopped.status().equals("True")
                 || Set.of(EnsembleStatus.STARTING, NOT_STOPPED).contains(stopped.reason());
@@ -171,7 +187,7 @@ final class Conditions {
         return condition(FaultTolerance.CONDITION, status, found.reason().name(), found.message());
     }
 
-    /** Another push begins the condition anew. */
+    /** A new push resets the condition's transition time. */
     private Optional<Condition> releasePending(Situation situation) {
         return Release.heldBy(situation).map(gate -> {
             Revision wanted = situation.observed().revisions().wanted().orElseThrow();
@@ -188,19 +204,20 @@ final class Conditions {
     }
 
     /**
-     * The reason changes when two backups in a row are missing, whatever prevented them, except for a stop.
+     * Returns the BackupFailing condition. Its reason becomes Overdue when two backups in a row are missing for any
+     * cause other than a stop.
      *
      * @param started when the ensemble was last started after a stop
      */
-    private Optional<Condition> failing(BackupSpec schedule, BackupStatus backups, Optional<Instant> started) {
+    private Optional<Condition> backupFailing(BackupSpec schedule, BackupStatus backups, Optional<Instant> started) {
         Optional<String> failed = Optional.ofNullable(backups.failed()).map(BackupStatus.Failed::message);
-        // Without any backup, since there was a reason for it
+        // If there is no backup yet, count from when the trouble began.
         Optional<Instant> last = backups.newest().map(Backup::instant).or(() -> Stream.of(
                         since(BACKUP_FAILING, "True"), since("Ready", "False"))
                 .flatMap(Optional::stream)
                 .min(Instant::compareTo));
-        boolean overdue = last.map(made -> started.filter(start -> failed.isEmpty() && start.isAfter(made))
-                        .orElse(made))
+        boolean overdue = last.map(backupTime -> started.filter(start -> failed.isEmpty() && start.isAfter(backupTime))
+                        .orElse(backupTime))
                 .map(schedule::next)
                 .map(schedule::next)
                 .filter(second -> second.isBefore(Instant.parse(now)))
@@ -227,10 +244,13 @@ final class Conditions {
                 .findFirst();
     }
 
-    /** A member that cannot be read may be the leader: a follower serves only while it has one, and a pod is ready only while it serves. */
+    /**
+     * An unreadable member may be the leader, so availability is also inferred: a follower serves only while there is a
+     * leader, and a pod is ready only while its server serves.
+     */
     private Condition available(Situation situation) {
         Observed observed = situation.observed();
-        // The pods of removed members exist for a little longer, and would look like members that are down.
+        // The pods of removed members linger briefly, and must not count as members that are down.
         List<Member> members = situation.counted();
         long serving = members.stream().filter(Member::serves).count();
         String count = serving + " of " + members.size() + " members are serving; ";
@@ -270,7 +290,7 @@ final class Conditions {
         return new Condition(type, value, reason, message, since, generation);
     }
 
-    /** Which one of the conditions of kstatus is true. */
+    /** Which of the kstatus conditions is true. */
     private enum Progress {
         READY,
         RECONCILING,
@@ -279,7 +299,7 @@ final class Conditions {
 
     /** The reason and the message of a decision. */
     private record Text(Progress progress, String reason, String message) {
-        /** A rejection stalls the ensemble, whatever else is done meanwhile. */
+        /** Combines this text with a rejection, which stalls the ensemble whatever else is in progress. */
         Text beside(Text rejection) {
             return equals(rejection)
                     ? this
@@ -318,7 +338,7 @@ final class Conditions {
         }
     };
 
-    /** Converts a gate's name to a condition reason, as the Kubernetes API conventions require it. */
+    /** Converts a gate's name to a condition reason, as the Kubernetes API conventions require. */
     static String camelCase(String kebabCase) {
         return Arrays.stream(kebabCase.split("-"))
                 .map(word -> Character.toUpperCase(word.charAt(0)) + word.substring(1))

@@ -3,8 +3,8 @@ package dev.ensembled.reconciler.report;
 /**
  * An event of an ensemble.
  *
- * @param warning whether a person should pay attention
- * @param reason one word in CamelCase, for machines, such as RestartingMember
- * @param message for people
+ * @param warning whether the event needs the user's attention
+ * @param reason a machine-readable word in CamelCase, such as RestartingMember
+ * @param message the human-readable text
  */
 public record EnsembleEvent(boolean warning, String reason, String message) {}

@@ -20,10 +20,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The events that are published for people. */
+/** Derives the events to publish from steps, decisions and conditions. */
 public final class Events {
 
-    /** Gates that close in every normal roll. */
+    /** Gates that close in every normal rolling restart. */
     private static final Set<Gate> ROUTINE = Set.of(Gate.SETTLE, Gate.REVISION, Gate.MEMBER_DOWN, Gate.ONE_LEADER);
 
     /** Gates that close because something went wrong. */
@@ -73,7 +73,7 @@ public final class Events {
         return reasons.stream().map(RestartReason::text).collect(Collectors.joining(", "));
     }
 
-    /** The events of a decision that differs from what the previous status reported. */
+    /** Returns the events for a decision, unless the previous status already reported it. */
     public static List<EnsembleEvent> ofDecision(EnsembleStatus before, Decision decision) {
         String reported = before.rollout() == null ? null : before.rollout().gate();
         boolean sameGate = decision.closedGate()
@@ -81,7 +81,7 @@ public final class Events {
                 .isPresent();
         boolean sameStall = sameGate && before.isTrue("Stalled");
         return decision.accept(new Decision.Visitor<>() {
-            /** Publishes none: the step has its own events when it was taken. */
+            /** No event here: the step publishes its own once it has been taken. */
             @Override
             public List<EnsembleEvent> visit(Decision.Act act) {
                 return List.of();
@@ -114,7 +114,7 @@ public final class Events {
         });
     }
 
-    /** The events of what is independent of the rollout, and was not in the previous status. */
+    /** Returns the events for findings and backups that are new since the previous status. */
     public static List<EnsembleEvent> ofConditions(EnsembleStatus before, EnsembleStatus now) {
         Stream<List<EnsembleEvent>> findings = Arrays.stream(VitalSign.values())
                 .map(sign -> ofCondition(sign.condition(), eventPrefix(sign), before, now));
@@ -123,12 +123,12 @@ public final class Events {
         return Stream.concat(findings, backups).flatMap(List::stream).toList();
     }
 
-    /** With the reason of the condition, this gives event reasons such as CertificateExpired and HeapFillingUp. */
+    /** The prefix and the condition's reason form the event's reason, such as CertificateExpired or HeapFillingUp. */
     private static String eventPrefix(VitalSign sign) {
         return Conditions.camelCase(sign.name().toLowerCase(Locale.ROOT));
     }
 
-    /** A newer backup than before; not those that are found when the spec begins to ask for them. */
+    /** Reports a new backup, but not the existing ones that are discovered when backups are first enabled. */
     private static List<EnsembleEvent> ofBackups(EnsembleStatus before, EnsembleStatus now) {
         Optional<Backup> known = Optional.ofNullable(before.backup()).flatMap(BackupStatus::newest);
         return Optional.ofNullable(now.backup())

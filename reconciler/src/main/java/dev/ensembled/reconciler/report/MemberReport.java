@@ -17,10 +17,10 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The status of one member, with what later decisions have to know of it: what it had acknowledged, since when it has been in its
- * role, and how it differs from the spec.
+ * Derives the status of one member. Later decisions rely on it to know what the member had acknowledged, how long it
+ * has had its role, and how it differs from the spec.
  *
- * @param last as the previous status reported the member
+ * @param last the member's entry in the previous status
  */
 record MemberReport(Member member, Optional<MemberStatus> last, Situation situation) {
 
@@ -52,14 +52,16 @@ record MemberReport(Member member, Optional<MemberStatus> last, Situation situat
                 member.instance().flatMap(Instance::location).orElse(null));
     }
 
-    /** While a server restarts because of drift it reports none, and the drift must be known afterwards. */
+    /** Keeps the previous drift while the server does not serve, so that the drift is still known after the restart. */
     private String drift() {
         return member.serves()
-                ? presentDrift().orElse(null)
+                ? currentDrift().orElse(null)
                 : last.map(MemberStatus::drift).orElse(null);
     }
 
-    /** The instance in which this drift was seen first: if another one has the same drift, a restart did not help. */
+    /**
+     * The instance in which the drift was first seen. If a later instance has the same drift, the restart did not help.
+     */
     private String driftOf() {
         String drift = drift();
         Optional<String> first = last.filter(
@@ -70,7 +72,7 @@ record MemberReport(Member member, Optional<MemberStatus> last, Situation situat
                 : first.or(() -> member.instance().map(Instance::uid)).orElse(null);
     }
 
-    private Optional<String> presentDrift() {
+    private Optional<String> currentDrift() {
         return situation
                 .observed()
                 .target()
@@ -80,8 +82,8 @@ record MemberReport(Member member, Optional<MemberStatus> last, Situation situat
     }
 
     /**
-     * A member that reports that it does not serve, and is contradicted by others, is reported as unknown: this is how
-     * the contradiction is remembered.
+     * A member is reported as unknown if it claims not to serve but other members contradict it. This is how the status
+     * remembers the contradiction.
      */
     private String role() {
         if (member.instance().isEmpty() && Stop.isRecorded(situation)) {
@@ -99,7 +101,7 @@ record MemberReport(Member member, Optional<MemberStatus> last, Situation situat
                         : member.server().describe());
     }
 
-    /** A server that may not start without data has ended for the platform, but nothing crashed. */
+    /** A server that may not start without data looks crashed to the platform, but is only waiting. */
     private static String phase(Instance instance) {
         boolean waits =
                 instance.knownNotRunning() && (instance.disk() == Disk.BLANK || instance.disk() == Disk.FOREIGN);
@@ -107,8 +109,8 @@ record MemberReport(Member member, Optional<MemberStatus> last, Situation situat
     }
 
     /**
-     * The current zxid of a member, but never less than the highest one that was reported. A leader begins with one that ends with 32
-     * zero bits and belongs to no transaction, so that a restart may lose it.
+     * Returns the member's current zxid, or the highest previously reported one if that is higher. A new leader's zxid
+     * with 32 low zero bits is ignored: it belongs to no transaction, so a restart may lose it.
      */
     private String zxid(long recorded) {
         long current = member.server()

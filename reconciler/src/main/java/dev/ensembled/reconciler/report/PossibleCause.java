@@ -12,7 +12,7 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 
-/** Puts a current finding in front of the reason for a failure, where that reason would otherwise have to guess. */
+/** Prefixes the reason for a failure with a current finding that may explain it. */
 public final class PossibleCause {
     /** The gates that report a symptom. Others, such as member-image, know their cause. */
     private static final Set<Gate> SYMPTOMS = EnumSet.of(
@@ -30,7 +30,7 @@ public final class PossibleCause {
 
     private PossibleCause() {}
 
-    /** Returns the same decision, with the first finding of the last status that can explain it. */
+    /** Returns the decision, with its reason prefixed by the first reported finding that can explain it. */
     public static Decision addTo(Decision decision, Observed observed) {
         return decision.closedGate()
                 .filter(gate -> SYMPTOMS.contains(gate) && isFailure(decision, gate, observed))

@@ -7,7 +7,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The events that this process published last, for views. At most {@value #KEPT} of each ensemble are kept. Thread-safe. */
+/**
+ * The events that this process published most recently, for display. Keeps at most {@value #KEPT} per ensemble.
+ * Thread-safe.
+ */
 public final class RecentEvents {
     public static final int KEPT = 100;
 
@@ -20,7 +23,7 @@ public final class RecentEvents {
     /** An event and the time at which it was published. */
     public record Published(Instant at, EnsembleEvent event) {}
 
-    /** Adds an event; one that repeats the last one replaces it. */
+    /** Adds an event. A repetition of the last event replaces it. */
     public synchronized void add(EnsembleId id, Published published) {
         List<Published> events = latest.computeIfAbsent(id, ignored -> new ArrayList<>());
         if (!events.isEmpty() && events.get(events.size() - 1).event().equals(published.event())) {

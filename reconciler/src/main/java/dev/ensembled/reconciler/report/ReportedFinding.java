@@ -11,11 +11,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A condition that puts an ensemble at risk whatever its state is, in the form that every output shows. Users can edit the status, so
- * the texts are made safe to print.
+ * A condition that puts an ensemble at risk regardless of its state, in the form that all outputs show. Users can edit
+ * the status, so the texts are sanitized for printing.
  *
  * @param name the type of the condition, or its negation if the risk is that the condition is False
- * @param since in RFC 3339; empty if it is not reported
+ * @param since the transition time in RFC 3339; empty if it is not reported
  * @param docs the path of the runbook
  */
 public record ReportedFinding(String name, String reason, String message, String since, String docs) {

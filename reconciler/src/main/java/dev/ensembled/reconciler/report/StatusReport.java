@@ -33,8 +33,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Derives the status of an ensemble from one observation and one decision. The times of unchanged facts are kept from
- * the previous status, so that a status without news equals the previous one.
+ * Derives the status of an ensemble from one observation and one decision. Unchanged facts keep their timestamps, so
+ * the status equals the previous one if nothing has changed.
  */
 public final class StatusReport {
     private final EnsembleStatus before;
@@ -59,9 +59,9 @@ public final class StatusReport {
     /**
      * Returns the status to report.
      *
-     * @param before the status that was reported last
-     * @param desired what the decision is about
-     * @param source the source from which the spec was accepted; empty if it is not from the Git source of ensembled
+     * @param before the last reported status
+     * @param desired the desired state on which the decision was made
+     * @param source the source from which the spec was accepted; empty if it is not from one of ensembled's Git sources
      */
     public static EnsembleStatus of(
             EnsembleStatus before,
@@ -75,7 +75,7 @@ public final class StatusReport {
                 .status(desired.generation(), source.orElse(null));
     }
 
-    /** Returns the status that a single observation shows. */
+    /** Returns the status for a single observation, without trends. */
     public static EnsembleStatus of(
             EnsembleStatus before,
             Desired desired,
@@ -87,10 +87,9 @@ public final class StatusReport {
     }
 
     /**
-     * Returns the status of an ensemble that could not be observed, or not be acted on: what was known of it stays as it was reported
-     * last.
+     * Returns the status of an ensemble that could not be observed or acted on. The last reported facts are kept.
      *
-     * @param decision to wait, or to stall
+     * @param decision a decision to wait or to stall
      */
     public static EnsembleStatus unobserved(
             EnsembleStatus before, long generation, Optional<SourceStatus> source, Decision decision, Instant now) {
@@ -102,7 +101,7 @@ public final class StatusReport {
                 source.orElse(null));
     }
 
-    /** Returns the status of an ensemble whose stored spec breaks a rule. */
+    /** Returns the status of an ensemble whose stored spec is invalid. */
     public static EnsembleStatus invalid(EnsembleStatus before, long generation, String violations, Instant now) {
         String time = time(now);
         return before.with(
@@ -154,7 +153,7 @@ public final class StatusReport {
                 observed.connection().orElse(before.connection()));
     }
 
-    /** A chroot that leaves the spec is forgotten, so that it is created again if it returns. */
+    /** A chroot that is removed from the spec is forgotten, so that it is created again if it is added back. */
     private List<String> chroots() {
         return before.memory().chroots().stream()
                 .filter(desired.spec().chroots()::contains)
@@ -167,19 +166,19 @@ public final class StatusReport {
                 : observed.backups().status().orElse(before.backup());
     }
 
-    /** Only volumes of servers that exist: the file system of a claim that is left over does not grow. */
+    /** Considers only members that have an instance, because the file system of a leftover PVC does not expand. */
     private VolumeSizes volumes() {
-        Optional<String> data = smallest(false);
+        Optional<String> data = smallestCapacity(false);
         VolumeSizes reported = before.volumes();
         return data.isEmpty()
                 ? reported
-                : new VolumeSizes(data.get(), smallest(true).orElse(null));
+                : new VolumeSizes(data.get(), smallestCapacity(true).orElse(null));
     }
 
-    private Optional<String> smallest(boolean ofLog) {
+    private Optional<String> smallestCapacity(boolean logVolumes) {
         Set<Integer> instances = observed.instances();
         return observed.volumes().stream()
-                .filter(volume -> volume.isOfLog() == ofLog && volume.capacityBytes() > 0)
+                .filter(volume -> volume.isOfLog() == logVolumes && volume.capacityBytes() > 0)
                 .filter(volume -> instances.contains(volume.member()) && volume.origin() != Origin.DELETED)
                 .map(Volume::capacityBytes)
                 .min(Comparator.naturalOrder())
@@ -206,8 +205,9 @@ public final class StatusReport {
     }
 
     /**
-     * When the rollout is done, a request to reconcile now is handled, and the sanity test has passed at this revision. While there is a leader, a
-     * request to restore a backup is about a loss that is over: it must not replace data at the next one.
+     * Updates the status memory. When the rollout is done, a reconcile request counts as handled, and the revision
+     * counts as tested. A restore request counts as handled while there is a leader: it concerns a past data loss, and
+     * must not replace data at the next one.
      */
     private Memory memory() {
         boolean serves =
@@ -215,7 +215,7 @@ public final class StatusReport {
         Memory last = desired.requests()
                 .restore()
                 .filter(request -> serves)
-                // Only the step that answers these handles them.
+                // Rollbacks and cancellations are marked as handled only by their own steps.
                 .filter(request -> !RollbackRequest.isMeant(request) && !Requests.cancelsRestore(request))
                 .map(before.memory()::handledRestore)
                 .orElse(before.memory());
@@ -224,7 +224,7 @@ public final class StatusReport {
         }
         Memory done = desired.requests().reconcileNow().map(last::handled).orElse(last);
         if (before.memory().keepsStopped()) {
-            // No server has run what was pushed meanwhile.
+            // No server has run the spec that was pushed during the stop.
             return done;
         }
         return observed.target()
@@ -263,7 +263,7 @@ public final class StatusReport {
         });
     }
 
-    /** A change that waits for a person may be the fix for a member that failed after its push. */
+    /** Mentions a pushed change that waits for the user, because it may fix a member that failed after the push. */
     private String waitingRelease(Decision.Stalled stalled) {
         return Release.heldBy(situation)
                 .filter(gate -> stalled.gate() == Gate.SANITY_TEST
@@ -283,7 +283,7 @@ public final class StatusReport {
         return new RolloutStatus(step, gate, reason, same ? last.since() : now, outdated);
     }
 
-    /** Whether two statuses differ in nothing but zxids, which change with every write of a client. */
+    /** Whether two statuses differ only in their zxids, which change with every client write. */
     public static boolean sameButForZxids(EnsembleStatus a, EnsembleStatus b) {
         return withoutZxids(a).equals(withoutZxids(b));
     }

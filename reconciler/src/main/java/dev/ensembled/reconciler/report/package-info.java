@@ -1,5 +1,2 @@
-/**
- * The status and the events, for people and tools, derived from the observation and the decision; pure. Imports the
- * packages before it.
- */
+/** Derives the status and the events from the observation and the decision; pure. Imports the packages before it. */
 package dev.ensembled.reconciler.report;
