@@ -7,8 +7,9 @@ import dev.ensembled.reconciler.rollout.decision.DataStep;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 
 /**
- * Makes and restores backups, which takes longer than a cycle may: a cycle begins a job, and later ones observe it. A job ends with
- * the process; the next daemon finds nothing begun, and begins again. Used by many threads.
+ * Creates and restores backups in the background, because that takes too long for a cycle. One cycle starts a job, and
+ * later cycles observe it. Jobs do not survive the process; the next daemon starts them again. Implementations must be
+ * thread-safe.
  */
 public interface BackupJobs {
     /** For ensembles without backups. */
@@ -35,18 +36,18 @@ public interface BackupJobs {
     };
 
     /**
-     * Returns what is known now, without waiting for anything.
+     * Returns the current state without blocking.
      *
      * @param status the last reported status
      */
     Backups observe(Desired desired, EnsembleStatus status);
 
-    /** Begins a backup; does nothing if one is being made. */
+    /** Starts a backup; does nothing if one is in progress. */
     Outcome begin(Desired desired, Observed observed, DataStep.BackUp step);
 
-    /** Begins to check a backup. */
+    /** Starts verifying a backup. */
     Outcome begin(Desired desired, Observed observed, DataStep.CheckBackup step);
 
-    /** Begins to fill the volumes; does nothing if they are being filled. */
+    /** Starts restoring a backup to the volumes; does nothing if a restore is in progress. */
     Outcome begin(Desired desired, Observed observed, DataStep.FillVolumes step);
 }

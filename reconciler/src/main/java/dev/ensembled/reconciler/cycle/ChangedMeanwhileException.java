@@ -1,8 +1,8 @@
 package dev.ensembled.reconciler.cycle;
 
 /**
- * What a write is based on was changed by another writer, and nothing was written: observe and decide again. One of them is
- * no failure.
+ * A write conflict: a different writer changed the state on which the write was based, so nothing was written. The
+ * caller should observe and decide again. A single conflict is not a failure.
  */
 public final class ChangedMeanwhileException extends RetryLaterException {
     private static final long serialVersionUID = 1;

@@ -12,15 +12,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The accepted specs with their status; survives an outage of Git and of the daemon. Used by many threads.
+ * Stores the accepted specs with their status, so that they survive an outage of Git or of the daemon. Implementations
+ * must be thread-safe.
  *
  * <p>Every call except {@link #publish} may throw {@link RetryLaterException}.
  */
 public interface EnsembleStore extends SourceStore, SourceChanges {
 
     /**
-     * Ensembles that are stored, and whose entry cannot be read or breaks a rule: {@link #get} reports why, or {@link #invalid}
-     * does. They are not in the list, and nothing may be concluded from that.
+     * The stored ensembles whose entry is unreadable or invalid; {@link #get} or {@link #invalid} reports why. They are
+     * missing from {@link #list}, but must not be treated as removed.
      */
     default Set<EnsembleId> unreadable() {
         return Set.of();
@@ -28,23 +29,25 @@ public interface EnsembleStore extends SourceStore, SourceChanges {
 
     Optional<StoredEnsemble> get(EnsembleId id);
 
-    /** What this process keeps in memory for the stored ensembles. The cycle that finds one gone forgets it there. */
+    /**
+     * The per-ensemble state that this process keeps in memory. A cycle that finds an ensemble gone clears its state.
+     */
     InMemoryState inMemory();
 
-    /** Returns why the stored entry of an ensemble is left alone, so that {@link #get} is empty although it exists; otherwise empty. */
+    /** Returns why a stored ensemble is ignored, in which case {@link #get} is empty although the entry exists. */
     default Optional<String> invalid(EnsembleId id) {
         return Optional.empty();
     }
 
     /**
-     * Returns an {@linkplain #invalid invalid} ensemble, with its violations, if only the policy of the installation does not allow its
-     * spec. Its servers are still repaired.
+     * Returns an {@linkplain #invalid invalid} ensemble with its validation errors, if its spec violates only the
+     * daemon's policy. The servers of such an ensemble are still repaired.
      */
     default Optional<StoredEnsemble> disallowed(EnsembleId id) {
         return Optional.empty();
     }
 
-    /** Why the store would refuse this spec, as {@link #accept} does; empty if it would not. Writes nothing. */
+    /** Returns why {@link #accept} would reject this spec; empty if it would not. Writes nothing. */
     default Optional<String> refusal(EnsembleId id, EnsembleSpec spec) {
         return Optional.empty();
     }
@@ -55,33 +58,33 @@ public interface EnsembleStore extends SourceStore, SourceChanges {
     }
 
     /**
-     * Replaces the status. A store with one writer need not check the precondition.
+     * Replaces the status. A store with a single writer need not check the precondition.
      *
      * @param before the status on which the new one is based
-     * @throws ChangedMeanwhileException if the stored status is another one, or if there is none any more
+     * @throws ChangedMeanwhileException if the stored status differs from {@code before}, or no longer exists
      */
     void writeStatus(EnsembleId id, EnsembleStatus before, EnsembleStatus status);
 
-    /** Whether a stored status is all that this store could keep of the one that was written last, as under an older CRD. */
+    /** Whether the stored status is the written one minus the fields that the store pruned, as with an older CRD. */
     default boolean isPrunedFrom(StoredEnsemble stored, EnsembleStatus written) {
         return false;
     }
 
-    /** Publishes an event. One that cannot be published is logged and lost: it must not end the cycle that it is about. */
+    /** Publishes an event. A failure is only logged, because it must not abort the cycle. */
     void publish(EnsembleId id, EnsembleEvent event);
 
     /**
-     * The history of an ensemble, as last written; empty if there is none, or if what is stored cannot be read, which is
-     * logged. For people only: nothing may be decided by it.
+     * Returns an ensemble's stored history. It is empty if there is none, or if it is unreadable, which is logged. The
+     * history is for display only; no decision may depend on it.
      */
     History history(EnsembleId id);
 
     /**
-     * Keeps the history of an ensemble for as long as the ensemble exists; losing a write is no failure. A store with one
-     * writer need not check the precondition.
+     * Stores the history for as long as the ensemble exists. A lost write is tolerated. A store with a single writer
+     * need not check the precondition.
      *
      * @param before the history on which the new one is based
-     * @throws ChangedMeanwhileException if the stored history is another one
+     * @throws ChangedMeanwhileException if the stored history differs from {@code before}
      */
     void writeHistory(EnsembleId id, History before, History history);
 }

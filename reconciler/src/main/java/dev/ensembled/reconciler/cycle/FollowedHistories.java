@@ -6,8 +6,9 @@ import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import dev.ensembled.reconciler.state.PerEnsemble;
 
 /**
- * The histories that another replica writes. Each is read when the status has changed, and once more after that, since it is
- * written after the status: a settled ensemble costs no reads. Thread-safe for different ensembles.
+ * A standby replica's cache of the histories that the active replica writes. A history is read when the status has
+ * changed, and once more after that, because it is written after the status. A settled ensemble therefore costs no
+ * reads. Thread-safe for different ensembles.
  */
 final class FollowedHistories {
     private final EnsembleStore store;
@@ -16,7 +17,7 @@ final class FollowedHistories {
     /**
      * The last read of a history.
      *
-     * @param again whether it was the first one since the status changed
+     * @param again whether to read once more, because this was the first read since the status changed
      */
     private record Read(EnsembleStatus status, History history, boolean again) {}
 
@@ -25,7 +26,7 @@ final class FollowedHistories {
         this.reads = store.inMemory().perEnsemble();
     }
 
-    /** Returns the history as it is known; empty as long as it cannot be read. */
+    /** Returns the last known history; empty until it can be read. */
     History of(StoredEnsemble accepted) {
         Read last = reads.get(accepted.id());
         boolean changed = last == null || !last.status().equals(accepted.status());

@@ -18,91 +18,94 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Records what cycles did in the history of their ensemble, and writes it when it has changed. Reads the stored history
- * once, and keeps it in memory. A store that fails ends no cycle: what could not be written is written with a later cycle,
- * after a pause. A step is lost if the daemon ends, or its status cannot be written, before the history is written.
+ * Records each cycle in its ensemble's history, and writes the history when it has changed. The stored history is read
+ * once and then cached. A store failure never aborts a cycle: a later cycle retries the write after a delay. A step is
+ * lost if the daemon exits, or the status write fails, before the history is written.
  */
 final class HistoryRecorder {
-    private static final Duration PAUSE = Duration.ofMinutes(1);
+    private static final Duration RETRY_DELAY = Duration.ofMinutes(1);
 
     private final EnsembleStore store;
-    private final PerEnsemble<Kept> kept;
+    private final PerEnsemble<CachedHistory> cache;
     private final SeenSpecs specs;
 
     HistoryRecorder(EnsembleStore store) {
         this.store = store;
-        this.kept = store.inMemory().perEnsemble();
+        this.cache = store.inMemory().perEnsemble();
         this.specs = new SeenSpecs(store.inMemory());
     }
 
     /**
-     * What is known of a history.
+     * A cached history.
      *
-     * @param stored as it was last read or written; empty if it could not be read yet
-     * @param current with what could not be written yet
-     * @param pausedUntil when the store is asked again, after it has failed
+     * @param stored the history as last read or written; empty if it could not be read yet
+     * @param current the history including unwritten changes
+     * @param pausedUntil when to retry after a store failure
      */
-    private record Kept(Optional<History> stored, History current, Instant pausedUntil) {
-        static final Kept NOTHING = new Kept(Optional.empty(), History.EMPTY, Instant.MIN);
+    private record CachedHistory(Optional<History> stored, History current, Instant pausedUntil) {
+        static final CachedHistory NOTHING = new CachedHistory(Optional.empty(), History.EMPTY, Instant.MIN);
 
-        static Kept stored(History history) {
-            return new Kept(Optional.of(history), history, Instant.MIN);
+        static CachedHistory stored(History history) {
+            return new CachedHistory(Optional.of(history), history, Instant.MIN);
         }
 
-        boolean isToBeWritten() {
+        boolean isDirty() {
             return !stored.equals(Optional.of(current));
         }
 
-        Kept with(History changed) {
-            return new Kept(stored, changed, pausedUntil);
+        CachedHistory with(History changed) {
+            return new CachedHistory(stored, changed, pausedUntil);
         }
 
-        Kept failedAt(Instant now) {
-            return new Kept(stored, current, now.plus(PAUSE));
+        CachedHistory failedAt(Instant now) {
+            return new CachedHistory(stored, current, now.plus(RETRY_DELAY));
         }
     }
 
-    /** Notes the spec of an ensemble that another replica reconciles, so that the next change of it can be recorded here. */
+    /**
+     * Notes the spec of an ensemble that a different replica reconciles, so that its next change can be recorded after
+     * a failover.
+     */
     void follow(StoredEnsemble accepted) {
         specs.changes(accepted);
     }
 
-    /** Records a cycle, with its step if that was taken; returns what is known of the history now. */
+    /** Records a cycle, including its step if that was taken, and returns the updated history. */
     History record(Result result, Instant now) {
         EnsembleId id = result.ensemble().id();
         Optional<RecordedChanges> changes = specs.changes(result.ensemble());
-        Kept before = kept.getOrDefault(id, Kept.NOTHING);
-        Kept read = before.stored().isEmpty() ? read(id, before, now) : before;
+        CachedHistory before = cache.getOrDefault(id, CachedHistory.NOTHING);
+        CachedHistory read = before.stored().isEmpty() ? read(id, before, now) : before;
         if (read.stored().isPresent()) {
-            Kept changed = read.with(read.current().after(cycle(result, now, changes)));
-            kept.put(id, changed.isToBeWritten() ? write(id, changed, now) : changed);
+            CachedHistory changed = read.with(read.current().after(cycle(result, now, changes)));
+            cache.put(id, changed.isDirty() ? write(id, changed, now) : changed);
             return changed.current();
         }
-        kept.put(id, read);
+        cache.put(id, read);
         return read.current();
     }
 
-    private Kept read(EnsembleId id, Kept before, Instant now) {
+    private CachedHistory read(EnsembleId id, CachedHistory before, Instant now) {
         if (now.isBefore(before.pausedUntil())) {
             return before;
         }
         try {
-            return Kept.stored(store.history(id));
+            return CachedHistory.stored(store.history(id));
         } catch (RetryLaterException e) {
             return before.failedAt(now);
         }
     }
 
-    private Kept write(EnsembleId id, Kept changed, Instant now) {
+    private CachedHistory write(EnsembleId id, CachedHistory changed, Instant now) {
         if (now.isBefore(changed.pausedUntil())) {
             return changed;
         }
         try {
             store.writeHistory(id, changed.stored().orElseThrow(), changed.current());
-            return Kept.stored(changed.current());
+            return CachedHistory.stored(changed.current());
         } catch (ChangedMeanwhileException e) {
-            // Another daemon continues the history: what it wrote is read with the next cycle.
-            return Kept.NOTHING;
+            // A different daemon has written the history. Read it again in the next cycle.
+            return CachedHistory.NOTHING;
         } catch (RetryLaterException e) {
             return changed.failedAt(now);
         }
@@ -126,7 +129,7 @@ final class HistoryRecorder {
         return new Taken(attempt.step(), attempt.reason(), attempt.began(), attempt.ended());
     }
 
-    /** The gate that the status reports: it may have been closed by the rollout, the platform or a failed sanity test. */
+    /** Returns the gate in the status, which the rollout, the platform or a failed sanity test may have closed. */
     private static Optional<Held> held(Result result) {
         RolloutStatus rollout = result.status().rollout();
         return Optional.ofNullable(rollout)

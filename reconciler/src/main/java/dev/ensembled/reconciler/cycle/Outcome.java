@@ -4,13 +4,12 @@ import dev.ensembled.reconciler.rollout.decision.Gate;
 import dev.ensembled.reconciler.rollout.decision.WaitsFor;
 import java.util.Optional;
 
-/** How a step ended. */
+/** The result of trying a step. */
 public sealed interface Outcome {
 
-    /** Calls the method of the visitor for this kind of outcome. */
     <T> T accept(Visitor<T> visitor);
 
-    /** One word, for machines: applied, blocked, failed or stale. */
+    /** A machine-readable name: applied, blocked, failed or stale. */
     String word();
 
     /** Whether the step was taken. */
@@ -18,7 +17,7 @@ public sealed interface Outcome {
         return false;
     }
 
-    /** This outcome if the step will be blocked again until a person acts. */
+    /** Returns this outcome if the step will stay blocked until the user acts. */
     default Optional<Blocked> rejection() {
         return Optional.empty();
     }
@@ -33,12 +32,12 @@ public sealed interface Outcome {
         return "";
     }
 
-    /** Returns the outcome of two writes that were both tried: the first that failed. */
+    /** Combines the outcomes of two attempted writes. The first failure wins. */
     default Outcome and(Outcome other) {
         return isApplied() ? other : this;
     }
 
-    /** What is done for each kind of outcome. */
+    /** Handles each kind of outcome. */
     interface Visitor<T> {
         T visit(Applied outcome);
 
@@ -67,7 +66,7 @@ public sealed interface Outcome {
         }
     }
 
-    /** A gate that only the platform knows blocked the step, such as a disruption budget; nothing was changed. */
+    /** A gate that only the platform can check, such as a PDB, blocked the step. Nothing was changed. */
     record Blocked(Gate gate, String reason) implements Outcome {
         @Override
         public Optional<Blocked> rejection() {
@@ -86,11 +85,11 @@ public sealed interface Outcome {
     }
 
     /**
-     * The sanity test failed; nothing else may be concluded from it.
+     * The sanity test failed. No other conclusion may be drawn from this.
      *
      * @param half which of the two servers failed
-     * @param refused whether that server refused the request, rather than not answering it
-     * @param reason with ZooKeeper's own error, and what helps
+     * @param refused whether that server rejected the request, as opposed to not answering
+     * @param reason ZooKeeper's own error, and a remedy
      */
     record SanityTestFailed(Half half, boolean refused, String reason) implements Outcome {
         @Override

@@ -10,12 +10,12 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import java.util.Optional;
 
 /**
- * The platform on which ensembles run. An implementation is used by many threads at once, but never by two for the same
- * ensemble. Every call ends within a deadline of the implementation.
+ * The platform on which ensembles run. Implementations are called by many threads at once, but never concurrently for
+ * the same ensemble. Every call must have a timeout.
  */
 public interface Platform {
 
-    /** The read mode of an observation. Servers are read afresh in both modes. */
+    /** The read mode of an observation. Servers are queried directly in both modes. */
     enum ReadMode {
         /** Objects and instances may come from a cache that lags behind. */
         CACHED,
@@ -23,7 +23,7 @@ public interface Platform {
         FRESH
     }
 
-    /** Why this platform cannot run what a spec asks for; empty if it can. */
+    /** Returns why this platform cannot run the spec; empty if it can. */
     default Optional<String> refusal(EnsembleSpec spec) {
         return Optional.empty();
     }
@@ -37,18 +37,19 @@ public interface Platform {
     Observed observe(Desired desired, EnsembleStatus status, ReadMode mode);
 
     /**
-     * Takes one step with preconditions, so that it does nothing when the state has changed after the observation.
+     * Takes one step. Preconditions ensure that it does nothing if the state has changed since the observation.
      *
      * @throws RetryLaterException if the platform cannot be reached; it is then unknown whether the step was taken
      */
     Outcome act(Desired desired, Step.OfPlatform step);
 
     /**
-     * Removes the start permit that an instance {@linkplain Instance#carriesPermit carries}, if the instance still is as it was observed.
-     * No server notices that and nothing waits for it, so it is no step, and a failure is only logged: a later cycle asks again.
+     * Removes the start permit that an instance {@linkplain Instance#carriesPermit carries}, if the instance is
+     * unchanged since the observation. This is not a step, because no server notices it and nothing waits for it. A
+     * failure is only logged, and a later cycle retries.
      */
     default void removePermit(Desired desired, Instance instance) {}
 
-    /** Publishes the connection strings for applications. Nothing waits for that either: a failure is logged, and a later cycle asks again. */
+    /** Publishes the connection strings for applications. A failure is only logged, and a later cycle retries. */
     default void publish(Desired desired, Connection connection) {}
 }

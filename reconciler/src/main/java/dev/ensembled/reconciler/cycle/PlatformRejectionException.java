@@ -2,7 +2,10 @@ package dev.ensembled.reconciler.cycle;
 
 import dev.ensembled.reconciler.rollout.decision.Gate;
 
-/** The platform refused a call, and refuses it again until a person gives a right or corrects what the message names. */
+/**
+ * The platform rejected a call, and will keep rejecting it until the user grants a permission or fixes what the message
+ * names.
+ */
 public final class PlatformRejectionException extends RetryLaterException {
     private static final long serialVersionUID = 1;
 

@@ -25,23 +25,23 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * One reconcile cycle of one ensemble: the entry point for reading the code of ensembled.
+ * One reconcile cycle of one ensemble. Start reading the code of ensembled here.
  *
  * <ol>
  *   <li>Read the accepted spec, and derive the desired state.
  *   <li>Observe what exists.
  *   <li>Decide the next step.
- *   <li>If that step may stop a server: observe again, without caches, and decide again; only that decision is carried
- *       out.
+ *   <li>If that step may stop a server, observe again without caches and decide again. Only the second decision is
+ *       carried out.
  *   <li>Report before a disruptive step, so that what each server had acknowledged is recorded before it stops.
- *   <li>Act: at most one step.
- *   <li>Report what was decided, and the outcome of the step.
- *   <li>If no step was taken, begin the backup that is due. Record the step in the history.
- *   <li>Remove start permits that must not be used any more, and publish the connection strings.
+ *   <li>Act: take at most one step.
+ *   <li>Report the decision and the outcome of the step.
+ *   <li>If no step was taken, start any backup that is due. Record the step in the history.
+ *   <li>Remove spent start permits, and publish the connection strings.
  * </ol>
  *
- * <p>Only the reported status is carried from one cycle to the next, so the daemon may be ended at any moment, and another
- * one continues. Used by many threads, but never by two for the same ensemble.
+ * <p>The reported status is the only state that must survive a restart, so the daemon may be killed at any moment and
+ * its successor continues. Called by many threads, but never concurrently for the same ensemble.
  */
 public final class ReconcileCycle {
 
@@ -52,7 +52,7 @@ public final class ReconcileCycle {
     private final Reporter reporter;
     private final HistoryRecorder histories;
     private final FollowedHistories followed;
-    /** What the cycle in progress has observed, for the report if it fails after that. */
+    /** The observation of the cycle in progress, kept for the report in case the cycle fails. */
     private final PerEnsemble<Observed> unreported;
 
     private final RejectedSteps rejected;
@@ -70,8 +70,7 @@ public final class ReconcileCycle {
     }
 
     /**
-     * Creates a cycle with another decision than that of the rollout, with which tests show that each of its rules is
-     * needed.
+     * Creates a cycle with a custom decider. Mutation tests use this to show that each rule of the rollout is needed.
      */
     ReconcileCycle(
             EnsembleStore store,
@@ -102,9 +101,9 @@ public final class ReconcileCycle {
     /**
      * The result of a cycle.
      *
-     * @param ensemble as the store has it, with the status that this cycle reported
+     * @param ensemble the stored ensemble, with the status that this cycle reported
      * @param attempt the step that was tried; empty if none was
-     * @param history with what this cycle did, as far as the stored history could be read
+     * @param history the history including this cycle, if the stored history could be read
      */
     public record Result(
             StoredEnsemble ensemble, Decision decision, Optional<Attempt> attempt, Observed observed, History history) {
@@ -117,7 +116,7 @@ public final class ReconcileCycle {
             return ensemble.status();
         }
 
-        /** The decision; or, if its step was blocked or has failed, the gate that the status has for that. */
+        /** Returns the decision or, if its step was blocked or failed, the gate that the status reports instead. */
         private Decision reported() {
             RolloutStatus rollout = status().rollout();
             return decision.act()
@@ -128,12 +127,12 @@ public final class ReconcileCycle {
                     .orElse(decision);
         }
 
-        /** How the step ended; empty if none was tried. */
+        /** The outcome of the step; empty if none was tried. */
         public Optional<Outcome> outcome() {
             return attempt.map(Attempt::outcome);
         }
 
-        /** Whether a person must act, or push: by the decision, or by the outcome of the step. */
+        /** Whether the decision or the outcome of the step requires the user to act or push. */
         public boolean stalled() {
             return status().isTrue("Stalled");
         }
@@ -142,7 +141,7 @@ public final class ReconcileCycle {
     /**
      * A step that a cycle tried.
      *
-     * @param reason why it was decided, for people
+     * @param reason why the step was chosen, for display
      */
     public record Attempt(Step step, String reason, Outcome outcome, Instant began, Instant ended) {}
 
@@ -150,14 +149,14 @@ public final class ReconcileCycle {
      * Runs one cycle.
      *
      * @return empty if there is no such ensemble
-     * @throws RetryLaterException if the store or the platform could not be reached; what was done until then stays
-     *     done, and a later cycle continues
+     * @throws RetryLaterException if the store or the platform could not be reached; completed work is not undone, and
+     *     a later cycle continues
      */
     public Optional<Result> run(EnsembleId id) {
         unreported.remove(id);
         Optional<StoredEnsemble> accepted = stored(id);
         if (accepted.isEmpty()) {
-            refuseInvalid(id);
+            failIfInvalid(id);
             store.inMemory().forget(id);
         }
         Optional<Result> result = accepted.map(this::run);
@@ -166,27 +165,27 @@ public final class ReconcileCycle {
     }
 
     /**
-     * Observes an ensemble and decides as a cycle does, but neither acts nor reports, for a replica that follows.
+     * Observes and decides like a cycle, but neither acts nor reports. Used by a standby replica.
      *
-     * @return the decision, with the status as another replica has reported it; empty if there is no such ensemble
+     * @return the decision, with the status that the active replica reported; empty if there is no such ensemble
      * @throws RetryLaterException if the store or the platform could not be reached
      */
     public Optional<Result> follow(EnsembleId id) {
         Optional<StoredEnsemble> accepted = stored(id);
         if (accepted.isEmpty()) {
-            refuseInvalid(id);
+            failIfInvalid(id);
             store.inMemory().forget(id);
         }
         return accepted.map(this::follow);
     }
 
     /**
-     * Reports that the cycles of an ensemble fail, so that a person finds the reason wherever the state of the ensemble is shown.
+     * Reports that a cycle failed, so that the reason appears wherever the ensemble's state is shown.
      *
-     * @param held by the failure
-     * @param repeated whether the cycle before failed, too; only then is it written to the store
-     * @param last the last result, whose observation is kept if the cycle that failed made none
-     * @return the ensemble with that status; empty if there is no valid one in the store
+     * @param held the decision that represents the failure
+     * @param repeated whether the previous cycle failed too; only then is the status written to the store
+     * @param last the last result, whose observation is reused if the failed cycle made none
+     * @return the ensemble with the new status; empty if the store has no valid ensemble with this id
      * @throws RetryLaterException if the store cannot be read
      */
     public Optional<Result> fail(EnsembleId id, Decision held, boolean repeated, Optional<Result> last) {
@@ -206,8 +205,11 @@ public final class ReconcileCycle {
         return store.get(id).or(() -> store.disallowed(id));
     }
 
-    /** Fails for an ensemble whose stored spec is invalid: its servers still run, so a cycle must not treat it as removed. */
-    private void refuseInvalid(EnsembleId id) {
+    /**
+     * Throws if the stored spec is invalid. The servers are still running, so the ensemble must not be treated as
+     * removed.
+     */
+    private void failIfInvalid(EnsembleId id) {
         store.invalid(id).ifPresent(reason -> {
             throw new RetryLaterException("the stored spec is invalid, and the ensemble is left alone: " + reason);
         });
@@ -240,19 +242,19 @@ public final class ReconcileCycle {
     }
 
     private Result hold(StoredEnsemble accepted, Desired desired, Observation view) {
-        rejected.unwanted(accepted, view.decidedAt());
+        rejected.forgetUnneeded(accepted, view.decidedAt());
         Observed observed = view.observed().withRejections(rejections(accepted));
         EnsembleStatus status = reporter.report(accepted, desired, observed, view.decision());
         return new Result(accepted.with(status), view.decision(), Optional.empty(), observed, History.EMPTY);
     }
 
-    /** Begins the backup that is due. The servers stay as they are meanwhile, so this is no step of the rollout. */
+    /** Starts a backup if one is due. A backup does not affect the servers, so it is not a step of the rollout. */
     private Optional<Result> backUp(Desired desired, Result result) {
         Instant now = clock.instant();
         Decision held = result.reported();
         return DueBackup.of(desired, result.observed(), held, now)
                 .map(due -> new Attempt(due, "it is due", take(due, desired, result.observed()), now, clock.instant()))
-                // The next cycle tries again, and nothing waits for it
+                // If the backup did not start, the next cycle retries; nothing waits for it.
                 .filter(begun -> begun.outcome().isApplied())
                 .map(begun ->
                         new Result(result.ensemble(), held, Optional.of(begun), result.observed(), History.EMPTY));
@@ -264,15 +266,16 @@ public final class ReconcileCycle {
         Instant began = clock.instant();
         Outcome outcome = take(act.step(), desired, observed);
         Attempt attempt = new Attempt(act.step(), act.reason(), outcome, began, clock.instant());
-        rejected.tried(accepted, attempt);
+        rejected.recordAttempt(accepted, attempt);
         Observed after = observed.withRejections(rejections(accepted));
         return afterRepeatedTest(accepted, desired, after, attempt)
                 .orElseGet(() -> report(announced, desired, after, act, attempt));
     }
 
     /**
-     * Reports what follows a sanity test that was repeated after an election and passed, unless that is a step. The test itself is not
-     * reported: it is no rollout, so a Ready ensemble stays Ready, and a closed gate stays closed.
+     * Handles a sanity test that was repeated after an election and passed, by reporting the next decision unless that
+     * is a step. The test itself is not reported, because it is not a rollout: a Ready ensemble stays Ready, and a
+     * closed gate stays closed.
      */
     private Optional<Result> afterRepeatedTest(
             StoredEnsemble accepted, Desired desired, Observed observed, Attempt attempt) {
@@ -370,7 +373,7 @@ public final class ReconcileCycle {
     }
 
     private Decision decide(StoredEnsemble accepted, Desired desired, Observed observed, Instant now) {
-        // Once no file defines the ensemble any more, people change it by editing its resource.
+        // Once no file defines the ensemble, users change it by editing its resource.
         if (accepted.edited()
                 && accepted.source().filter(SourceState::isReleased).isEmpty()) {
             return new Decision.Wait(

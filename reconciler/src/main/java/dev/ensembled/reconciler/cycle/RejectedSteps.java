@@ -13,33 +13,36 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The steps that a platform rejected, so that other steps are taken until they are tried again (docs/invariants.md, rule 13). Kept in memory
- * only: the next daemon tries each of them once more.
+ * Remembers the steps that the platform rejected, so that other steps can proceed until the retry (docs/invariants.md,
+ * rule 13). Kept in memory only, so a new daemon retries each step once.
  */
 final class RejectedSteps {
-    private static final Duration FIRST_RETRY = Duration.ofSeconds(2);
-    private static final Duration LAST_RETRY = Duration.ofSeconds(15);
-    private static final int PART_OF_A_WAIT = 10;
+    private static final Duration MIN_DELAY = Duration.ofSeconds(2);
+    private static final Duration MAX_DELAY = Duration.ofSeconds(15);
+    private static final int ELAPSED_TIME_DIVISOR = 10;
 
-    /** A rejection may be slow, as that of a webhook that times out. The attempts must leave most of the time to repairs. */
-    private static final int TIMES_OF_AN_ATTEMPT = 5;
+    /** A rejection can be slow, as when a webhook times out. Retries must leave most of the time for repairs. */
+    private static final int SLOW_ATTEMPT_FACTOR = 5;
 
-    private record Known(long generation, List<Rejected> steps) {}
+    private record Entry(long generation, List<Rejected> steps) {}
 
-    private final PerEnsemble<Known> known;
+    private final PerEnsemble<Entry> entries;
 
     RejectedSteps(EnsembleStore store) {
-        this.known = store.inMemory().perEnsemble();
+        this.entries = store.inMemory().perEnsemble();
     }
 
-    /** Returns the rejected steps; those of a former spec are tried again at once. */
+    /**
+     * Returns the rejected steps of the current generation. Steps that were rejected for an older spec are retried
+     * immediately.
+     */
     List<Rejected> of(StoredEnsemble ensemble) {
-        Known last = known.get(ensemble.id());
+        Entry last = entries.get(ensemble.id());
         return last != null && last.generation() == ensemble.generation() ? last.steps() : List.of();
     }
 
     /** Remembers a step if it was rejected, and forgets it if it was taken. */
-    void tried(StoredEnsemble ensemble, Attempt attempt) {
+    void recordAttempt(StoredEnsemble ensemble, Attempt attempt) {
         String step = attempt.step().key();
         Map<String, Rejected> steps = new LinkedHashMap<>();
         of(ensemble).forEach(rejected -> steps.put(rejected.step(), rejected));
@@ -48,7 +51,7 @@ final class RejectedSteps {
         }
         attempt.outcome().rejection().ifPresent(rejection -> {
             Instant since = steps.containsKey(step) ? steps.get(step).since() : attempt.ended();
-            // Nothing waits for a rebalancing, and a policy against evictions is usually meant to stay.
+            // Nothing waits for a rebalancing, and a policy against evictions is usually permanent.
             Instant retry = step.equals(Step.REBALANCE_KEY)
                     ? attempt.ended().plus(ensemble.spec().rollout().progressDeadline())
                     : retryAt(since, attempt);
@@ -62,14 +65,14 @@ final class RejectedSteps {
                             since,
                             retry));
         });
-        known.put(ensemble.id(), new Known(ensemble.generation(), List.copyOf(steps.values())));
+        entries.put(ensemble.id(), new Entry(ensemble.generation(), List.copyOf(steps.values())));
     }
 
-    /** Forgets the steps that were due to be tried again at this time, when no step was wanted. */
-    void unwanted(StoredEnsemble ensemble, Instant decided) {
-        known.put(
+    /** Forgets the steps whose retry was due when a cycle chose no step, because they are no longer needed. */
+    void forgetUnneeded(StoredEnsemble ensemble, Instant decided) {
+        entries.put(
                 ensemble.id(),
-                new Known(
+                new Entry(
                         ensemble.generation(),
                         of(ensemble).stream()
                                 .filter(step -> step.waitsAt(decided))
@@ -78,9 +81,9 @@ final class RejectedSteps {
 
     private static Instant retryAt(Instant since, Attempt attempt) {
         Duration proportional = Collections.min(
-                List.of(Duration.between(since, attempt.ended()).dividedBy(PART_OF_A_WAIT), LAST_RETRY));
+                List.of(Duration.between(since, attempt.ended()).dividedBy(ELAPSED_TIME_DIVISOR), MAX_DELAY));
         Duration afterSlowAttempt =
-                Duration.between(attempt.began(), attempt.ended()).multipliedBy(TIMES_OF_AN_ATTEMPT);
-        return attempt.ended().plus(Collections.max(List.of(FIRST_RETRY, proportional, afterSlowAttempt)));
+                Duration.between(attempt.began(), attempt.ended()).multipliedBy(SLOW_ATTEMPT_FACTOR);
+        return attempt.ended().plus(Collections.max(List.of(MIN_DELAY, proportional, afterSlowAttempt)));
     }
 }

@@ -19,8 +19,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Writes the status when it has changed, and publishes events. Keeps the status that it wrote last, since the store may
- * read from a cache that is behind; losing it costs at most a repeated event.
+ * Writes the status when it has changed, and publishes events. Remembers the last written status, because the store may
+ * read from a stale cache. Losing that memory causes at most a repeated event.
  */
 final class Reporter {
     private static final Duration FAILURE_INTERVAL = Duration.ofSeconds(10);
@@ -28,10 +28,10 @@ final class Reporter {
     private final EnsembleStore store;
     private final Clock clock;
     private final PerEnsemble<EnsembleStatus> written;
-    /** The disruptive step that was announced last, and not taken. */
+    /** The last disruptive step that was announced but not taken. */
     private final PerEnsemble<String> announcedSteps;
-    /** From when on another failure may be written. */
-    private final PerEnsemble<Instant> failures;
+    /** The earliest time at which the next failure may be written. */
+    private final PerEnsemble<Instant> nextFailureReport;
 
     private final PerEnsemble<Trends> trends;
 
@@ -40,16 +40,16 @@ final class Reporter {
         this.clock = clock;
         this.written = store.inMemory().perEnsemble();
         this.announcedSteps = store.inMemory().perEnsemble();
-        this.failures = store.inMemory().perEnsemble();
+        this.nextFailureReport = store.inMemory().perEnsemble();
         this.trends = store.inMemory().perEnsemble();
     }
 
-    /** The last reported status: by this daemon, or by the one before it. */
+    /** The last status that this daemon or its predecessor reported. */
     EnsembleStatus lastReported(StoredEnsemble accepted) {
         return written.getOrDefault(accepted.id(), accepted.status());
     }
 
-    /** The status of an ensemble of which no replica has reported one yet; it is not written. */
+    /** Computes, without writing it, the status of an ensemble for which no replica has reported one yet. */
     EnsembleStatus unreported(StoredEnsemble accepted, Desired desired, Observed observed, Decision decision) {
         return StatusReport.of(accepted.status(), desired, observed, decision, accepted.source(), clock.instant());
     }
@@ -59,7 +59,7 @@ final class Reporter {
         return report(accepted, lastReported(accepted), desired, observed, decision);
     }
 
-    /** Reports a decision without a step, based on a status that may have more than the last reported one. */
+    /** Reports a decision without a step, based on a status that may be ahead of the last reported one. */
     EnsembleStatus report(
             StoredEnsemble accepted, EnsembleStatus before, Desired desired, Observed observed, Decision decision) {
         EnsembleStatus status = status(accepted, before, desired, observed, decision);
@@ -69,8 +69,8 @@ final class Reporter {
     }
 
     /**
-     * Reports that a step is about to be taken, with what each server has acknowledged so far. While exactly that step keeps being
-     * blocked, or fails, the status keeps reporting that.
+     * Reports that a step is about to be taken, with what each server has acknowledged so far. If the same step was
+     * blocked or failed before, the status keeps reporting that.
      *
      * @return the ensemble with its new status
      */
@@ -94,7 +94,7 @@ final class Reporter {
                 EnsembleStatus status = status(accepted, lastReported(accepted), desired, observed, act);
                 EnsembleStatus after = act.step().recordIn(status, observed);
                 Events.ofStep(act.step()).forEach(event -> store.publish(accepted.id(), event));
-                return unblocked(accepted, after);
+                return writeUnblocked(accepted, after);
             }
 
             @Override
@@ -113,19 +113,19 @@ final class Reporter {
 
             @Override
             public EnsembleStatus visit(Outcome.Stale stale) {
-                return unblocked(accepted, status(accepted, lastReported(accepted), desired, observed, act));
+                return writeUnblocked(accepted, status(accepted, lastReported(accepted), desired, observed, act));
             }
         });
     }
 
     /** Writes the status after a step that the platform did not block. */
-    private EnsembleStatus unblocked(StoredEnsemble accepted, EnsembleStatus status) {
+    private EnsembleStatus writeUnblocked(StoredEnsemble accepted, EnsembleStatus status) {
         announcedSteps.remove(accepted.id());
         write(accepted, status, false);
         return status;
     }
 
-    /** Reports a failed sanity test as a closed gate, and remembers since when it has failed for these instances. */
+    /** Reports a failed sanity test as a closed gate, and records when it first failed for these instances. */
     private EnsembleStatus report(
             StoredEnsemble accepted, Desired desired, Observed observed, Step test, Outcome.SanityTestFailed failure) {
         EnsembleStatus before = lastReported(accepted);
@@ -142,27 +142,29 @@ final class Reporter {
     }
 
     /**
-     * Reports that the cycles of an ensemble fail. A reason that is another one each time is not written more often than the
-     * {@linkplain #FAILURE_INTERVAL interval}.
+     * Reports that a cycle failed. Writes at most once per {@linkplain #FAILURE_INTERVAL interval}, even if the reason
+     * keeps changing.
      *
-     * @param observed by the cycle before it failed, so that a failure hides no member that is down
-     * @param repeated whether the cycle before failed, too: a single failure is not written, since the next cycle usually succeeds
+     * @param observed what the cycle observed before it failed, so that the failure does not hide a member that is down
+     * @param repeated whether the previous cycle failed too; a single failure is not written, because the next cycle
+     *     usually succeeds
      * @return the status, whether or not it could be written
      */
     EnsembleStatus fail(StoredEnsemble accepted, Optional<Observed> observed, Decision held, boolean repeated) {
         EnsembleStatus before = lastReported(accepted);
         Instant now = clock.instant();
-        EnsembleStatus status = observed.map(seen -> status(accepted, before, Desired.of(accepted), seen, held))
+        EnsembleStatus status = observed.map(observation -> status(accepted, before, Desired.of(accepted), observation, held))
                 .orElseGet(() -> StatusReport.unobserved(before, accepted.generation(), accepted.source(), held, now));
-        boolean due = !now.isBefore(failures.getOrDefault(accepted.id(), Instant.MIN));
+        boolean due = !now.isBefore(nextFailureReport.getOrDefault(accepted.id(), Instant.MIN));
         if (repeated && due) {
             try {
                 if (write(accepted, status, false)) {
-                    failures.put(accepted.id(), now.plus(FAILURE_INTERVAL));
+                    nextFailureReport.put(accepted.id(), now.plus(FAILURE_INTERVAL));
                     Events.ofDecision(before, held).forEach(event -> store.publish(accepted.id(), event));
                 }
             } catch (RetryLaterException e) {
-                // Often for the reason for which the cycle failed. The health endpoints and the page show it anyway.
+                // The write often fails for the same reason as the cycle. The health endpoints and the web UI still
+                // show the status.
                 return status;
             }
         }
@@ -177,23 +179,23 @@ final class Reporter {
         return StatusReport.of(before, desired, observed, decision, accepted.source(), updated, now);
     }
 
-    /** Writes the status, and returns true, unless it was written before. */
+    /** Writes the status unless it is unchanged, and returns whether it was written. */
     private boolean write(StoredEnsemble accepted, EnsembleStatus status, boolean zxidsMatter) {
         EnsembleStatus last = written.getOrDefault(accepted.id(), accepted.status());
-        boolean known = isSame(last, status, zxidsMatter)
+        boolean unchanged = isSame(last, status, zxidsMatter)
                 && (isSame(accepted.status(), status, zxidsMatter) || store.isPrunedFrom(accepted, last));
-        if (!known) {
+        if (!unchanged) {
             try {
                 store.writeStatus(accepted.id(), last, status);
             } catch (ChangedMeanwhileException e) {
-                // Another daemon reports: the next cycle is based on what it wrote.
+                // A different daemon has written the status. Base the next cycle on its version.
                 written.remove(accepted.id());
                 throw e;
             }
             written.put(accepted.id(), status);
             Events.ofConditions(last, status).forEach(event -> store.publish(accepted.id(), event));
         }
-        return !known;
+        return !unchanged;
     }
 
     private static boolean isSame(EnsembleStatus last, EnsembleStatus status, boolean zxidsMatter) {

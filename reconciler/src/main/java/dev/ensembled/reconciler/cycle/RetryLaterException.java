@@ -2,7 +2,7 @@ package dev.ensembled.reconciler.cycle;
 
 import dev.ensembled.reconciler.rollout.decision.Gate;
 
-/** An external system could not be reached or prevented the call; the same call may work later. */
+/** An external system was unreachable or rejected the call. The same call may succeed later. */
 public class RetryLaterException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -14,7 +14,7 @@ public class RetryLaterException extends RuntimeException {
         super(message, cause);
     }
 
-    /** The gate that holds an ensemble while its cycles end with this exception. */
+    /** The gate to report while an ensemble's cycles fail with this exception. */
     public Gate gate() {
         return Gate.CYCLE_FAILED;
     }

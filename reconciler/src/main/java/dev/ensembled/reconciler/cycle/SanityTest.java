@@ -3,7 +3,7 @@ package dev.ensembled.reconciler.cycle;
 import dev.ensembled.reconciler.observed.Member.HostPort;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 
-/** The sanity test of the ZooKeeper tutorial. Calls end within a deadline. */
+/** The sanity test from the Kubernetes ZooKeeper tutorial. Every call must have a timeout. */
 public interface SanityTest {
 
     /**

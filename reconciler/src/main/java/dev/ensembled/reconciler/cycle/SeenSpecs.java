@@ -9,7 +9,7 @@ import dev.ensembled.reconciler.state.InMemoryState;
 import dev.ensembled.reconciler.state.PerEnsemble;
 import java.util.Optional;
 
-/** What the present spec of each ensemble changed, compared with the one that this process saw before. Thread-safe. */
+/** Tracks how each ensemble's current spec differs from the previous one that this process saw. Thread-safe. */
 final class SeenSpecs {
     private final PerEnsemble<Seen> specs;
 
@@ -33,7 +33,7 @@ final class SeenSpecs {
         }
     }
 
-    /** Returns what the spec changed; empty if it is the first one that is seen. */
+    /** Returns the changes from the previous spec; empty if this is the first spec seen. */
     Optional<RecordedChanges> changes(StoredEnsemble accepted) {
         return specs.compute(
                         accepted.id(),

@@ -4,18 +4,18 @@ import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
 import dev.ensembled.reconciler.spec.model.ZooKeeperEnsemble;
 
-/** What a Git source changes in the store. Used by many threads; every call may throw {@link RetryLaterException}. */
+/** The changes that a Git source makes to the store. Thread-safe; every call may throw {@link RetryLaterException}. */
 public interface SourceChanges {
 
     /**
-     * Accepts a spec from the Git source, replacing what was accepted before, including edits by others. Writes nothing
-     * if nothing differs.
+     * Accepts a spec from the Git source, replacing the stored spec and any edits to it. Writes nothing if nothing
+     * differs.
      *
-     * @throws SpecRefusedException if this spec may not follow the stored one, which stays
+     * @throws SpecRefusedException if the change from the stored spec is not allowed; the stored spec is kept
      */
     void accept(ZooKeeperEnsemble resource, SourceStatus source);
 
-    /** Changes only what is known about the source of an ensemble: that it is held, orphaned, or synced again. */
+    /** Updates only an ensemble's source status, for example to held, orphaned or synced. */
     void mark(EnsembleId id, SourceStatus source);
 
     /** Removes the ensemble itself, because its file is gone and its spec says {@code deletionPolicy: Delete}. */

@@ -4,14 +4,14 @@ import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import dev.ensembled.reconciler.spec.model.ZooKeeperEnsemble;
 import java.util.List;
 
-/** What a Git source needs of the store. Used by many threads; every call may throw {@link RetryLaterException}. */
+/** The part of the store that a Git source uses. Thread-safe; every call may throw {@link RetryLaterException}. */
 public interface SourceStore {
 
     /** All accepted specs, including orphaned ones. */
     List<StoredEnsemble> list();
 
     /**
-     * Whether the labels and annotations of an ensemble are stored as this resource, read from a file, has them. They have no effect on its
+     * Whether the stored labels and annotations match those of the given resource from a file. They do not affect the
      * servers.
      */
     default boolean hasMetadata(ZooKeeperEnsemble resource) {
@@ -19,11 +19,11 @@ public interface SourceStore {
     }
 
     /**
-     * The changes of a source that were decided on these ensembles. Each change throws {@link ChangedMeanwhileException}
-     * if its ensemble is no longer as it was read: if its spec or its source differs, or if it was not in the list and is
-     * now. A store with one writer need not check that.
+     * Returns a writer for changes that are based on the given ensembles. Each change throws {@link
+     * ChangedMeanwhileException} if its ensemble has since been created, or has a different spec or source. A store
+     * with a single writer need not check this.
      *
-     * @param read what {@link #list} returned
+     * @param read the result of {@link #list}
      */
     SourceChanges decidedOn(List<StoredEnsemble> read);
 }

@@ -1,9 +1,6 @@
 package dev.ensembled.reconciler.cycle;
 
-/**
- * The store refuses a spec permanently, for example because it may not follow the stored one; its message contains the
- * reason.
- */
+/** The store rejects a spec permanently, for example because the change from the stored spec is not allowed. */
 public final class SpecRefusedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
