@@ -36,13 +36,13 @@ final class SourceMessages {
     }
 
     static String neededByData(String key) {
-        return "was true and is removed, upon which servers delete znodes with a time to live when they restart, for good:"
+        return "was true and is removed, so the servers would permanently delete znodes with a time to live when they restart:"
                 + " restore " + key + ", or set it to false if there are no such znodes";
     }
 
     static String noEnsemble(EnsembleId id) {
         return "this file defined the ensemble " + id
-                + ", and its present content defines no ensemble: restore its spec, or remove the file";
+                + ", and its current content defines no ensemble: restore its spec, or remove the file";
     }
 
     static String renamed(EnsembleId id, String path, EnsembleId other) {
@@ -88,7 +88,7 @@ final class SourceMessages {
         return "The last good spec stays in force: it was accepted from " + status.origin() + " ("
                 + status.installation() + "), a source that ensembled does not follow any longer. "
                 + keep(id) + "; to remove it, run " + releaseCommand(id)
-                + ", set spec.deletionPolicy to Delete in its ZooKeeperEnsemble resource, and then delete that.";
+                + ", set spec.deletionPolicy to Delete in its ZooKeeperEnsemble resource, and then delete the resource.";
     }
 
     static String otherSource(EnsembleId id, SourceStatus status, Origin origin) {
@@ -138,6 +138,6 @@ final class SourceMessages {
      * Recommends {@code Delete}, because with any other policy the servers keep running after the resource is deleted.
      */
     private static String redefinition(EnsembleId id) {
-        return keep(id) + "; to remove it, do so with deletionPolicy: Delete, and then remove the file.";
+        return keep(id) + "; to remove it, define it with deletionPolicy: Delete, and then remove the file.";
     }
 }

@@ -41,7 +41,7 @@ public final class PlanMarkdown {
         }
         String kept = out.substring(0, MAX_CHARACTERS);
         return kept.substring(0, kept.lastIndexOf("\n\n") + 1)
-                + "\nThe plan is longer than a comment may be; run `ensembled plan` to see the rest.\n";
+                + "\nThe plan is too long for a comment; run `ensembled plan` to see the rest.\n";
     }
 
     private void write(CommitPlan plan) {

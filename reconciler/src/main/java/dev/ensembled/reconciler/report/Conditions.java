@@ -151,7 +151,7 @@ final class Conditions {
             return Optional.of(
                     observed.instances().isEmpty()
                             ? condition(STOPPED, true, STOPPED, "no server runs")
-                            : condition(STOPPED, true, "Stopping", "the servers are ending"));
+                            : condition(STOPPED, true, "Stopping", "the servers are stopping"));
         }
         Optional<Condition> last = before.stream()
                 .filter(condition -> condition.type().equals(STOPPED) && followsAStop(condition))
