@@ -61,17 +61,21 @@ final class Renames {
         HEURISTICS.forEach(heuristic -> renames.match(
                 gone,
                 created,
-                (old, candidate) -> old.fate().isPresent() == changed.contains(candidate.id()) && heuristic.test(old, candidate)));
+                (old, candidate) ->
+                        old.fate().isPresent() == changed.contains(candidate.id()) && heuristic.test(old, candidate)));
         return renames;
     }
 
     private void match(List<Gone> gone, List<Found> created, BiPredicate<Gone, Found> heuristic) {
         for (Gone old : List.copyOf(gone)) {
-            created.stream().filter(candidate -> heuristic.test(old, candidate)).findFirst().ifPresent(candidate -> {
-                gone.remove(old);
-                created.remove(candidate);
-                add(old, candidate);
-            });
+            created.stream()
+                    .filter(candidate -> heuristic.test(old, candidate))
+                    .findFirst()
+                    .ifPresent(candidate -> {
+                        gone.remove(old);
+                        created.remove(candidate);
+                        add(old, candidate);
+                    });
         }
     }
 

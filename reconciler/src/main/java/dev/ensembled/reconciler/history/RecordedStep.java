@@ -107,7 +107,8 @@ public record RecordedStep(
         }
         boolean isBack = member(observed, member)
                 .anyMatch(candidate -> candidate.serves()
-                        && candidate.instance()
+                        && candidate
+                                .instance()
                                 .filter(running -> !running.uid().equals(instance))
                                 .isPresent());
         return isBack ? ended(State.Completed, now) : this;

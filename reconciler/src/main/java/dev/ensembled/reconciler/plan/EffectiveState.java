@@ -35,7 +35,8 @@ public final class EffectiveState {
         List<String> differences = new ArrayList<>();
         numbers(desired.spec().version())
                 .filter(expected -> !expected.equals(serving.version()))
-                .ifPresent(expected -> differences.add("runs version " + serving.version() + " instead of " + expected));
+                .ifPresent(
+                        expected -> differences.add("runs version " + serving.version() + " instead of " + expected));
         new TreeMap<>(desired.spec().config()).forEach((key, expected) -> {
             String reported = serving.settings().get(key);
             boolean comparable = COMPARED.contains(key)
