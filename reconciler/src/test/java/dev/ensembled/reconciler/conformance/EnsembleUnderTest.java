@@ -4,7 +4,7 @@ import dev.ensembled.reconciler.observed.Membership;
 import dev.ensembled.reconciler.observed.Server;
 import java.util.function.BooleanSupplier;
 
-/** ZooKeeper servers, real or modelled, with everything that a scenario does to them and reads from them. */
+/** Real or modelled ZooKeeper servers, with the actions and queries that scenarios need. */
 public interface EnsembleUnderTest {
 
     /** The answer to a reconfiguration. */
@@ -29,7 +29,7 @@ public interface EnsembleUnderTest {
     /** Starts the members of a new ensemble with empty databases. */
     void bootstrap(Membership membership);
 
-    /** Starts a server with an empty disk, as an observer beside these members. */
+    /** Starts a server with an empty disk, as an observer of the given membership. */
     void join(int id, Membership members);
 
     void start(int id);
@@ -40,11 +40,11 @@ public interface EnsembleUnderTest {
 
     void thaw(int id);
 
-    /** Deletes what is on the disk of a server that does not run. */
+    /** Erases the disk of a stopped server. */
     void wipe(int id);
 
     /** Asks a server for a reconfiguration, with the version of {@code from} as precondition. */
-    Answer reconfigure(int asked, Membership from, Membership to);
+    Answer reconfigure(int server, Membership from, Membership to);
 
     /** Writes through a server; returns whether the write was acknowledged. */
     boolean write(int via);
@@ -55,9 +55,9 @@ public interface EnsembleUnderTest {
     /** Reads the state of a server. A server that was never started is down. */
     Server probe(int id);
 
-    /** Waits until something holds; returns false if it does not hold after minutes. */
+    /** Waits for the condition; returns false after a timeout of several minutes. */
     boolean await(BooleanSupplier condition);
 
-    /** Returns whether something holds for longer than an election takes. */
+    /** Returns whether the condition stays true for longer than an election takes. */
     boolean lasts(BooleanSupplier condition);
 }

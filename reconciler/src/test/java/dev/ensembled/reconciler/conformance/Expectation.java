@@ -15,7 +15,7 @@ import java.util.Optional;
 record Expectation(Scenario.Row row, Names names, Membership committed, long epoch) {
     private static final long COUNTER = 0xFFFF_FFFFL;
 
-    /** What differs from the row, for people; empty if nothing does. */
+    /** Describes how the observation differs from the row; empty if it matches. */
     List<String> differences(Observation observed) {
         List<String> differences = new ArrayList<>();
         for (String servers : row.servers()) {
@@ -30,8 +30,8 @@ record Expectation(Scenario.Row row, Names names, Membership committed, long epo
             boolean same = observed.committed().filter(members::sameAs).isPresent();
             compare(differences, "members", true, Optional.of(same));
         }
-        compare(differences, "version", row.version(), observed.committed().map(it -> version(it.version())));
-        compare(differences, "epoch", row.epoch(), observed.leader().map(it -> epoch(it.zxid() >>> 32)));
+        compare(differences, "version", row.version(), observed.committed().map(value -> version(value.version())));
+        compare(differences, "epoch", row.epoch(), observed.leader().map(value -> epoch(value.zxid() >>> 32)));
         compare(differences, "counted", row.counted(), observed.counted());
         if (!differences.isEmpty()) {
             differences.add("where the servers are: " + observed.servers());

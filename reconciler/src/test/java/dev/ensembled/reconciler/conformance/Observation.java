@@ -46,8 +46,8 @@ record Observation(Map<Integer, Server> servers) {
         return reported.size() == 1 ? Optional.of(reported.get(0)) : Optional.empty();
     }
 
-    /** The followers and observers in sync, and the learners, by the report of the leader. */
+    /** The leader's counts of synced followers, synced observers and learners. */
     Optional<String> counted() {
-        return leader().map(it -> it.syncedFollowers() + " " + it.syncedObservers() + " " + it.learners());
+        return leader().map(leader -> leader.syncedFollowers() + " " + leader.syncedObservers() + " " + leader.learners());
     }
 }

@@ -22,8 +22,10 @@ public record Scenario(String name, List<Row> rows) {
             String epoch,
             String counted) {
 
-        /** Whether some servers run and do not serve, which has to last. */
-        boolean hasToLast() {
+        /**
+         * Whether the row expects a running server not to serve. That state must persist, and not just occur briefly.
+         */
+        boolean mustPersist() {
             return servers.stream().anyMatch(each -> each.contains("not-serving"));
         }
 

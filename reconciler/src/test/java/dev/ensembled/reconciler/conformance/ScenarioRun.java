@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** One run of a scenario: takes the actions of each row, then waits until the servers are as the row expects. */
+/** Runs one scenario: takes the actions of each row, then waits until the servers match its expectations. */
 public final class ScenarioRun {
     private static final String AT_AN_OLDER_VERSION = "at an older version";
     private final EnsembleUnderTest ensemble;
@@ -44,7 +44,7 @@ public final class ScenarioRun {
             return differences.isEmpty();
         });
         assertThat(reached).as("after %s: %s", row, differences).isTrue();
-        if (row.hasToLast()) {
+        if (row.mustPersist()) {
             boolean lasts = ensemble.lasts(() -> differences(row).isEmpty());
             assertThat(lasts).as("lasts after %s", row).isTrue();
         }
@@ -104,7 +104,7 @@ public final class ScenarioRun {
         return Membership.ofMajority(committed.version() - 1, committed.voters(), committed.observers());
     }
 
-    /** A write that is expected to be acknowledged is tried again, since a session may end with an election. */
+    /** A write that should succeed is retried, because an election may close the session. */
     private void write(int via, Scenario.Row row) {
         boolean expected = row.answer().equals("acknowledged");
         boolean acknowledged = expected ? ensemble.await(() -> ensemble.write(via)) : ensemble.write(via);

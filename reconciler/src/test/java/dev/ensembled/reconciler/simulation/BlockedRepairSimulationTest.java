@@ -21,7 +21,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Pods come back and the PDB protects the quorum, whatever blocks the StatefulSet controller or the spec (docs/invariants.md, rule 13). */
+/**
+ * Pods come back and the PDB protects the quorum, even while the StatefulSet controller or the spec is blocked
+ * (docs/invariants.md, rule 13).
+ */
 class BlockedRepairSimulationTest {
 
     private static final Mutation CONTROLLER_ALONE = mutation("without creating the pods");
@@ -41,7 +44,7 @@ class BlockedRepairSimulationTest {
         return new History(leader - 1L, 3, observers, false, false, List.of(events));
     }
 
-    /** Returns the trace of a history in which every invariant has held. */
+    /** Runs the history, asserts that all invariants hold, and returns the trace. */
     private static String run(History history) {
         Simulation.Verdict verdict = Simulation.run(history, Mutation.NONE, true);
         String trace = String.join("\n", verdict.trace());
@@ -107,7 +110,7 @@ class BlockedRepairSimulationTest {
     }
 
     @Test
-    void revertOfALogVolumeThatNoServerHasGotRestartsNothing() {
+    void revertingAnUnusedLogVolumeRestartsNothing() {
         assertThat(run(history(
                         1,
                         0,
@@ -120,7 +123,7 @@ class BlockedRepairSimulationTest {
 
     @ParameterizedTest
     @EnumSource(names = {"REJECT_POD", "HOLD_DELETED_CLAIM"})
-    void errorAtTheFirstOrdinalDoesNotKeepAnotherPodAway(EventType error) {
+    void errorAtTheFirstOrdinalDoesNotBlockOtherPods(EventType error) {
         History history = history(2, 0, new Event(10_000, error, 1, 300_000), new Event(20_000, DELETE_POD, 3, 0));
 
         assertThat(run(history))
@@ -128,7 +131,7 @@ class BlockedRepairSimulationTest {
     }
 
     @Test
-    void drainWaitsForARejoiningVoterWhileTheSpecIsRefused() {
+    void drainWaitsForARejoiningVoterWhileTheSpecIsRejected() {
         History history = history(
                 3,
                 0,
@@ -142,7 +145,7 @@ class BlockedRepairSimulationTest {
     }
 
     @Test
-    void closedBudgetOpensAgainWhileTheSpecIsRefused() {
+    void tightenedPdbIsRelaxedAgainWhileTheSpecIsRejected() {
         List<History> histories = LongStream.iterate(10_000, at -> at < 40_000, at -> at + 1_000)
                 .mapToObj(at -> history(
                         3, 0, new Event(10_000, DELETE_VOLUME, 1, 0), new Event(at, PUSH_VERSION, VERSION_3_8, 0)))

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** A chroot is pushed while something else happens. */
+/** Pushes a chroot while other events are in progress. */
 class ChrootSimulationTest {
     private static final String CREATED = "ensembled creates the chroot";
     private static final long PUSHED = 30_000;
@@ -43,7 +43,7 @@ class ChrootSimulationTest {
     }
 
     @Test
-    void chrootWaitsNeitherForAPauseNorForAMemberThatIsGone() {
+    void chrootIsCreatedDespiteAPauseOrALostMember() {
         assertThat(run(at(10_000, EventType.PUSH_PAUSE))).hasSize(1);
         assertThat(run(at(10_000, EventType.LOSE_NODE))).hasSize(1);
     }

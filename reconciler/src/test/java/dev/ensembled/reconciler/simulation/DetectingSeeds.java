@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The file with the seed of a history that detects each mutation. Some mutations show in one history of a thousand, so that a test
- * that searched for them would take long, and find them or not by luck.
+ * The file that records, for each mutation, the seed of a history that detects it. Some mutations show in only one
+ * history in a thousand, so searching during the test would be slow and flaky.
  */
 final class DetectingSeeds {
     private static final Path FILE =

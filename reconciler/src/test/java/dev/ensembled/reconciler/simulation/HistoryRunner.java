@@ -24,7 +24,7 @@ final class HistoryRunner {
                 .findFirst();
     }
 
-    /** Whether an invariant does not hold in this history. */
+    /** Whether this history violates an invariant. */
     boolean fails(History history) {
         Simulation.Verdict verdict = Simulation.run(history, mutation);
         cycles.add(verdict.cycles());

@@ -19,7 +19,7 @@ class HungServerSimulationTest {
     private static final long LATER = 300_000;
     private static final String REPLACES = "ensembled replaces member ";
 
-    /** Returns the trace of a history in which every invariant has held. */
+    /** Runs the events, asserts that all invariants hold, and returns the trace. */
     private static String run(int voters, int observers, Event... events) {
         History history = new History(1, voters, observers, false, false, List.of(events));
         Simulation.Verdict verdict = Simulation.run(history, Mutation.NONE, true);
@@ -56,7 +56,7 @@ class HungServerSimulationTest {
     }
 
     @Test
-    void restartOfOneByHandHealsBoth() {
+    void manuallyRestartingOneOfTwoHungServersHealsBoth() {
         assertThat(run(3, 0, at(HANG, HANG_SERVER, 1), at(HANG, HANG_SERVER, 2), at(LATER, EventType.DELETE_POD, 1)))
                 .contains(REPLACES + 2);
     }
@@ -74,7 +74,7 @@ class HungServerSimulationTest {
     }
 
     @Test
-    void pauseHoldsTheRestart() {
+    void pauseBlocksTheRestart() {
         assertThat(run(
                         3,
                         0,
@@ -85,7 +85,7 @@ class HungServerSimulationTest {
     }
 
     @Test
-    void exhaustedBudgetDoesNotHoldTheRestart() {
+    void exhaustedPdbDoesNotBlockTheRestart() {
         assertThat(run(
                         3,
                         0,

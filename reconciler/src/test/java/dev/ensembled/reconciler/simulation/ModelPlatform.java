@@ -28,7 +28,7 @@ import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import java.util.Optional;
 
-/** The platform port on the model. The oracle checks every step before it is taken. */
+/** Implements {@link Platform} on the model. The oracle checks every step before it is taken. */
 final class ModelPlatform implements Platform, SanityTest {
     private static final long GROWS_AFTER_MS = 3_000;
     private final ModelCluster cluster;
@@ -329,8 +329,8 @@ final class ModelPlatform implements Platform, SanityTest {
                 && String.valueOf(member.resourceVersion).equals(instance.version());
     }
 
-    private void stop(ModelMember member, String how) {
-        cluster.trace("ensembled " + how + " member " + member.id + " at " + member.template.id());
+    private void stop(ModelMember member, String verb) {
+        cluster.trace("ensembled " + verb + " member " + member.id + " at " + member.template.id());
         oracle.stopped(member);
         cluster.pods.terminate(member);
     }
@@ -363,7 +363,7 @@ final class ModelPlatform implements Platform, SanityTest {
         return !member.template.acceptsClients() && member.serves(cluster.now());
     }
 
-    /** A non-committing leader does not answer, so it does not refuse either. */
+    /** A non-committing leader times out instead of rejecting the write. */
     private boolean refusesWrites(ModelMember leader) {
         return !leader.template.acceptsWritesAsLeader() && !leader.nonCommitting;
     }

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nodes that are drained and deleted, by script and on top of generated histories. */
+/** Drains and deletes nodes, in scripted histories and on top of generated ones. */
 class NodeSimulationTest {
     private static final long HISTORIES = Long.getLong("simulation.nodeHistories", 30);
     private static final String EVICTS = "ensembled evicts";
@@ -35,7 +35,7 @@ class NodeSimulationTest {
     private static final String RESTORED = "event: start the servers with the restored data";
     private static final Event END = at(500_000, EventType.PASS_TIME);
 
-    /** Leaves two voters on one node. The pod's progress deadline ends before 75 s, and that of the drain at 80 s. */
+    /** Leaves two voters on one node. The pod's progress deadline expires before 75 s, and the drain's at 80 s. */
     private static final Event DRAIN = drain(10_000, 1, 10_000);
 
     private static Event at(long time, EventType type) {
@@ -60,7 +60,7 @@ class NodeSimulationTest {
         return new History(1, voters, 0, false, false, all);
     }
 
-    /** Returns the trace of a history in which every invariant has held. */
+    /** Runs the events, asserts that all invariants hold, and returns the trace. */
     private static String run(int voters, Event... events) {
         return run(history(voters, events));
     }
@@ -116,7 +116,7 @@ class NodeSimulationTest {
     }
 
     @Test
-    void personCanAskForAnotherAttempt() {
+    void userCanRequestAnotherAttempt() {
         String trace = run(3, DRAIN, at(30_000, EventType.FILL_NODES), at(200_000, EventType.RECONCILE_NOW));
 
         assertThat(trace.lines().filter(line -> line.contains(EVICTS))).hasSize(2);
@@ -124,7 +124,7 @@ class NodeSimulationTest {
 
     @ParameterizedTest
     @EnumSource(names = {"PUSH_PAUSE", "EXHAUST_BUDGET", "STOP_DNS"})
-    void closedGateHoldsTheEviction(EventType gate) {
+    void closedGateBlocksTheEviction(EventType gate) {
         assertThat(run(3, DRAIN, new Event(30_000, gate, 1, gate == EventType.PUSH_PAUSE ? 0 : 100_000)))
                 .doesNotContainPattern(" (\\d\\d|1[012]\\d)\\.\\d+ s +" + EVICTS);
     }
@@ -158,7 +158,7 @@ class NodeSimulationTest {
     }
 
     @Test
-    void rebuildEndsWhereverTheDaemonIsKilled() {
+    void rebuildCompletesWhereverTheDaemonIsKilled() {
         for (int boundary = 1; boundary <= 16; boundary++) {
             assertThat(run(3, delete(10_000, 1, 0), new Event(69_000, EventType.KILL_DAEMON_AT_BOUNDARY, boundary, 0)))
                     .containsOnlyOnce(REBUILDS);
@@ -166,19 +166,19 @@ class NodeSimulationTest {
     }
 
     @Test
-    void nodeThatRegistersAgainInTimeKeepsItsVolumeHoweverLongItWasCordoned() {
+    void nodeThatReturnsInTimeKeepsItsVolumeAfterALongCordon() {
         assertThat(run(3, drain(10_000, 1, 200_000), delete(150_000, 1, 50_000)))
                 .doesNotContain(REBUILDS);
     }
 
     @Test
-    void noVolumeIsGivenUpWithoutAQuorum() {
+    void noVolumeIsReplacedWithoutAQuorum() {
         assertThat(run(3, delete(10_000, 1, 0), delete(20_000, 2, 0))).doesNotContain(REBUILDS);
         assertThat(run(1, delete(10_000, 1, 0))).doesNotContain(REBUILDS);
     }
 
     @Test
-    void memberIsRebuiltAtOnceAndMovesWhenTheNextNodeComes() {
+    void memberIsRebuiltImmediatelyAndMovesWhenANodeIsAdded() {
         String trace = run(3, lose(10_000, 1), at(200_000, EventType.ADD_NODE));
 
         assertThat(trace).containsSubsequence(REBUILDS, "add a node", MOVES).containsOnlyOnce(MOVES);
@@ -207,7 +207,7 @@ class NodeSimulationTest {
 
     @ParameterizedTest
     @EnumSource(names = {"RESTORE_BACKUP", "RECOVER"})
-    void ensembleIsRestoredAfterTwoNodesAreGoneAndSpreadWhenOthersCome(EventType request) {
+    void ensembleIsRestoredAfterLosingTwoNodesAndSpreadOverNewOnes(EventType request) {
         List<Event> events = List.of(
                 lose(30_000, 1),
                 lose(30_000, 2),
@@ -255,7 +255,7 @@ class NodeSimulationTest {
     }
 
     @Test
-    void restoreContinuesByTheAdviceIfANodeIsDeletedMeanwhile() {
+    void followingTheAdviceUnblocksARestoreThatLostANode() {
         List<Event> events = List.of(
                 new Event(20_000, EventType.DELETE_VOLUMES, 2, 0),
                 at(60_000, EventType.RESTORE_BACKUP),
@@ -268,14 +268,14 @@ class NodeSimulationTest {
     }
 
     @Test
-    void memberWhoseDirectoryIsGoneReturnsByTheAdvice() {
+    void followingTheAdviceRecoversAMemberThatLostItsDirectory() {
         String trace = run(3, at(10_000, EventType.LOSE_DIRECTORY), at(100_000, EventType.FOLLOW_ADVICE));
 
         assertThat(trace).containsSubsequence("gives member 1", "permits member 1 to start: JOIN");
     }
 
     @Test
-    void volumeWhoseNodeWasNotDeletedMovesOnlyByTheAdvice() {
+    void volumeOnAnExistingNodeMovesOnlyWhenTheUserFollowsTheAdvice() {
         String trace = run(
                 3,
                 at(10_000, EventType.LOSE_DIRECTORY),
@@ -320,7 +320,7 @@ class NodeSimulationTest {
     @Test
     void everyInvariantHoldsWithAnyOtherEvents() {
         List<String> violations = LongStream.rangeClosed(1, HISTORIES)
-                .mapToObj(NodeSimulationTest::withEventsOfNodes)
+                .mapToObj(NodeSimulationTest::withNodeEvents)
                 .flatMap(history ->
                         Simulation.run(history, Mutation.NONE)
                                 .violation()
@@ -331,13 +331,13 @@ class NodeSimulationTest {
         assertThat(violations).isEmpty();
     }
 
-    private static History withEventsOfNodes(long seed) {
+    private static History withNodeEvents(long seed) {
         History other = History.of(seed);
         SplittableRandom random = new SplittableRandom(-seed);
         List<Event> events = new ArrayList<>(other.events());
         events.add(drain(5_000 + random.nextLong(60_000), 1 + random.nextInt(3), 5_000 + random.nextLong(30_000)));
         if (random.nextBoolean()) {
-            // A rolling replacement would also shrink the volumes after a revert, which the model cannot.
+            // A rolling replacement would also shrink the volumes after a revert, which the model does not support.
             events.removeIf(event -> event.type() == EventType.PUSH_STORAGE);
             long time = 5_000 + random.nextLong(60_000);
             int node = 1 + random.nextInt(3);

@@ -13,15 +13,21 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Recoveries from a survivor in the simulation, with a fault at each boundary instead of a random one (docs/invariants.md, rule 17). */
+/**
+ * Simulates recovery from a surviving member, injecting a fault at every call boundary instead of at random
+ * (docs/invariants.md, rule 17).
+ */
 class RecoverySimulationTest {
-    private static final long ASKED = 120_000;
+    private static final long REQUESTED_AT = 120_000;
     private static final String OTHERS = "ensembled fills the volumes of [1, 2]";
     private static final String SURVIVOR = "ensembled fills the volumes of [3]";
     private static final String DONE = "event: start the servers with the restored data";
     private static final String KILLED = "kill the daemon";
 
-    /** Returns the trace of an ensemble without backups whose members 1 and 2 lose their disks. Every invariant has held in it. */
+    /**
+     * Runs an ensemble without backups whose members 1 and 2 lose their disks. Asserts that all invariants hold, and
+     * returns the trace.
+     */
     private static String run(Event... others) {
         List<Event> events = new ArrayList<>(List.of(others));
         events.add(new Event(20_000, EventType.DELETE_VOLUMES, 2, 0));
@@ -39,29 +45,29 @@ class RecoverySimulationTest {
     }
 
     @Test
-    void nothingIsRecoveredUnlessAPersonAsksAfterTheLoss() {
+    void recoveryNeedsARequestMadeAfterTheLoss() {
         assertThat(run()).doesNotContain("fills the volumes");
         assertThat(run(recover(5_000, 3))).doesNotContain("fills the volumes");
     }
 
     @Test
-    void recoveryEndsWhereverTheDaemonIsKilled() {
+    void recoveryCompletesWhereverTheDaemonIsKilled() {
         String trace;
         int boundary = 0;
         do {
-            trace = run(new Event(ASKED, EventType.KILL_DAEMON_AT_BOUNDARY, ++boundary, 0), recover(ASKED, 3));
+            trace = run(new Event(REQUESTED_AT, EventType.KILL_DAEMON_AT_BOUNDARY, ++boundary, 0), recover(REQUESTED_AT, 3));
             assertThat(trace).as("boundary %d", boundary).contains(KILLED).containsSubsequence(OTHERS, SURVIVOR, DONE);
         } while (trace.indexOf(KILLED) < trace.lastIndexOf(DONE));
         assertThat(boundary).isGreaterThan(30);
     }
 
     @Test
-    void cancelEitherLeavesAllVolumesOrNoneWhereverTheDaemonIsKilled() {
+    void cancellationIsAllOrNothingWhereverTheDaemonIsKilled() {
         Set<Boolean> filled = new HashSet<>();
         String trace;
         int boundary = 0;
         do {
-            trace = run(new Event(ASKED, EventType.KILL_DAEMON_AND_CANCEL, ++boundary, 0), recover(ASKED, 3));
+            trace = run(new Event(REQUESTED_AT, EventType.KILL_DAEMON_AND_CANCEL, ++boundary, 0), recover(REQUESTED_AT, 3));
             assertThat(trace.contains(DONE)).as(trace).isEqualTo(trace.contains(OTHERS));
             filled.add(trace.contains(OTHERS));
         } while (!trace.contains(OTHERS) || trace.indexOf(KILLED) < trace.indexOf(OTHERS));
@@ -70,7 +76,7 @@ class RecoverySimulationTest {
 
     @Test
     void memberWithoutDataOverwritesNothingAndAnotherCanBeChosen() {
-        String trace = run(recover(ASKED, 1), recover(ASKED + 60_000, 3));
+        String trace = run(recover(REQUESTED_AT, 1), recover(REQUESTED_AT + 60_000, 3));
 
         assertThat(trace).containsSubsequence("data of member 1", "data of member 3", OTHERS, SURVIVOR, DONE);
         assertThat(trace).doesNotContain("fills the volumes of [2, 3]");
@@ -78,7 +84,7 @@ class RecoverySimulationTest {
 
     @Test
     void firstLeaderThatCommitsNothingIsReplacedAlthoughAVoterCannotJoinIt() {
-        String trace = run(new Event(ASKED, EventType.STOP_FIRST_LEADER_COMMITS, 0, 0), recover(ASKED, 3));
+        String trace = run(new Event(REQUESTED_AT, EventType.STOP_FIRST_LEADER_COMMITS, 0, 0), recover(REQUESTED_AT, 3));
 
         assertThat(trace)
                 .containsSubsequence(
@@ -87,8 +93,8 @@ class RecoverySimulationTest {
 
     @Test
     void repeatedCommandDoesNotDisturbTheRecovery() {
-        for (long again = ASKED + 1_000; again < ASKED + 15_000; again += 1_000) {
-            assertThat(run(recover(ASKED, 3), recover(again, 3)))
+        for (long again = REQUESTED_AT + 1_000; again < REQUESTED_AT + 15_000; again += 1_000) {
+            assertThat(run(recover(REQUESTED_AT, 3), recover(again, 3)))
                     .containsOnlyOnce(SURVIVOR)
                     .containsOnlyOnce(DONE);
         }

@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Rollbacks in the simulation, with a fault at each boundary instead of a random one (docs/invariants.md, rule 16). */
+/** Simulates rollbacks, injecting a fault at every call boundary instead of at random (docs/invariants.md, rule 16). */
 class RollbackSimulationTest {
-    private static final long ASKED = 40_000;
+    private static final long REQUESTED_AT = 40_000;
     private static final String FILLED = "ensembled fills the volumes";
     private static final String DONE = "event: start the servers with the restored data";
     private static final String KILLED = "kill the daemon";
@@ -26,10 +26,10 @@ class RollbackSimulationTest {
         return new Event(time, type, 1, 0);
     }
 
-    /** Returns the trace of a rollback with these events, in which every invariant has held. */
+    /** Runs a rollback together with these events, asserts that all invariants hold, and returns the trace. */
     private static String run(Event... others) {
         List<Event> events = new ArrayList<>(List.of(others));
-        events.add(at(ASKED, EventType.ROLL_BACK));
+        events.add(at(REQUESTED_AT, EventType.ROLL_BACK));
         History history = new History(1, 3, 0, false, true, events);
         Simulation.Verdict verdict = Simulation.run(history, Mutation.NONE, true);
         String trace = verdict.trace().stream()
@@ -44,23 +44,23 @@ class RollbackSimulationTest {
     }
 
     @Test
-    void rollbackEndsWhereverTheDaemonIsKilled() {
+    void rollbackCompletesWhereverTheDaemonIsKilled() {
         String trace;
         int boundary = 0;
         do {
-            trace = run(kill(ASKED, ++boundary));
+            trace = run(kill(REQUESTED_AT, ++boundary));
             assertThat(trace).as("boundary %d", boundary).contains(KILLED, FILLED, DONE);
         } while (trace.indexOf(KILLED) < trace.lastIndexOf("the rollback has ended"));
         assertThat(boundary).isGreaterThan(50);
     }
 
     @Test
-    void cancelEitherLeavesAllVolumesOrNoneWhereverTheDaemonIsKilled() {
+    void cancellationIsAllOrNothingWhereverTheDaemonIsKilled() {
         Set<Boolean> filled = new HashSet<>();
         String trace;
         int boundary = 0;
         do {
-            trace = run(new Event(ASKED, EventType.KILL_DAEMON_AND_CANCEL, ++boundary, 0));
+            trace = run(new Event(REQUESTED_AT, EventType.KILL_DAEMON_AND_CANCEL, ++boundary, 0));
             assertThat(trace).contains(KILLED);
             assertThat(trace.contains(DONE)).as(trace).isEqualTo(trace.contains(FILLED));
             filled.add(trace.contains(FILLED));
@@ -70,7 +70,7 @@ class RollbackSimulationTest {
 
     @ParameterizedTest
     @EnumSource(names = {"RESTORE_PODS", "RESTORE_PODS_WITHOUT_STATUS", "RECREATE_RESOURCE"})
-    void copyOfTheRequestDoesNotActAgain(EventType restore) {
+    void replayedRequestIsIgnored(EventType restore) {
         String trace =
                 run(at(90_000, restore), at(90_001, EventType.REPLAY_REQUEST), at(150_000, EventType.REPLAY_STATUS));
 
@@ -80,7 +80,7 @@ class RollbackSimulationTest {
     @ParameterizedTest
     @EnumSource(names = {"RESTORE_PODS", "RESTORE_PODS_WITHOUT_STATUS", "RECREATE_RESOURCE"})
     void requestDoesNotOutliveItsResourceOrItsPods(EventType restore) {
-        assertThat(run(at(ASKED + 1_000, restore), at(ASKED + 1_001, EventType.REPLAY_REQUEST)))
+        assertThat(run(at(REQUESTED_AT + 1_000, restore), at(REQUESTED_AT + 1_001, EventType.REPLAY_REQUEST)))
                 .doesNotContain(FILLED);
     }
 
@@ -92,8 +92,8 @@ class RollbackSimulationTest {
     }
 
     @Test
-    void changeThatIsPushedMeanwhileReachesOneServerAtATime() {
-        for (long pushed = ASKED + 1_000; pushed < ASKED + 20_000; pushed += 6_000) {
+    void changePushedDuringARollbackReachesOneServerAtATime() {
+        for (long pushed = REQUESTED_AT + 1_000; pushed < REQUESTED_AT + 20_000; pushed += 6_000) {
             String trace = run(new Event(pushed, EventType.PUSH_CONFIG, 0, 0));
 
             assertThat(trace.substring(trace.indexOf(DONE)))
@@ -102,8 +102,8 @@ class RollbackSimulationTest {
     }
 
     @Test
-    void memberThatFailsMeanwhileCancelsItBeforeTheOthersStop() {
-        assertThat(run(new Event(ASKED + 1_000, EventType.FREEZE_SERVER, 1, 30_000)))
+    void memberFailureCancelsTheRollbackBeforeServersStop() {
+        assertThat(run(new Event(REQUESTED_AT + 1_000, EventType.FREEZE_SERVER, 1, 30_000)))
                 .contains("cancel the restore: member 1 is not healthy")
                 .doesNotContain(FILLED);
     }

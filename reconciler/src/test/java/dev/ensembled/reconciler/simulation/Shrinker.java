@@ -12,7 +12,7 @@ final class Shrinker {
         this.mutation = mutation;
     }
 
-    /** Removes events and members one by one until every further removal makes the failure disappear. */
+    /** Removes events and members one by one until any further removal would make the failure disappear. */
     History shrink(History failing) {
         String invariant = invariant(failing);
         History minimal = failing;
@@ -27,7 +27,7 @@ final class Shrinker {
         return minimal;
     }
 
-    /** The minimal form of a failing history with its trace. */
+    /** Describes the minimal form of a failing history, with its trace. */
     String report(History failing) {
         History minimal = shrink(failing);
         Simulation.Verdict verdict = Simulation.run(minimal, mutation, true);

@@ -19,14 +19,17 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus.RolloutStatus;
 import java.time.Instant;
 import java.util.Optional;
 
-/** The daemon: schedules real reconcile cycles as the driver does, and is restarted after it was killed. */
+/** The simulated daemon. It schedules real reconcile cycles as the driver does, and restarts after being killed. */
 final class SimulatedDaemon {
     private static final long RESYNC_MS = 30_000;
     private static final long BACK_OFF_MS = 1_000;
     private static final long RESTART_MS = 1_500;
     private static final long STEP_TO_CYCLE_MS = 50;
 
-    /** The driver polls while a member is down. The simulation does so only while a pod is missing, since no watch event may end that. */
+    /**
+     * The driver polls while a member is down. The simulation polls only while a pod is missing, because there may be
+     * no watch event when that pod can be created again.
+     */
     private static final long POLL_MS = 2_000;
 
     private final ModelCluster cluster;
@@ -71,12 +74,12 @@ final class SimulatedDaemon {
         return nextCycleAt;
     }
 
-    /** A watch event or a hint: the next cycle runs at this time at the latest. */
+    /** Models a watch event or a webhook: the next cycle runs no later than the given time. */
     void wakeBy(long time) {
         nextCycleAt = Math.min(nextCycleAt, time);
     }
 
-    /** The last decision after the last event, with the outcome of its step; empty if there is none yet. */
+    /** The latest decision since the last event, combined with the outcome of its step; empty if there is none yet. */
     Optional<Decision> lastDecision() {
         return last;
     }
@@ -89,7 +92,7 @@ final class SimulatedDaemon {
         return decidedAt;
     }
 
-    /** Since when each decision has named the same gate. */
+    /** The time since which all decisions have named the same gate. */
     long heldSince() {
         return heldSince;
     }
@@ -112,19 +115,19 @@ final class SimulatedDaemon {
     private void runOrFail() {
         try {
             Optional<Result> result = cycle.run(ModelStore.ID);
-            result.ifPresent(this::decided);
+            result.ifPresent(this::handleResult);
             if (result.isEmpty()) {
                 nextCycleAt = cluster.now() + RESYNC_MS;
             }
         } catch (RetryLaterException e) {
             Decision held = new Decision.Wait(e.gate(), e.getMessage(), Optional.empty());
-            conclude(held);
+            recordDecision(held);
             report(held);
             backOff();
         }
     }
 
-    /** As the driver does. */
+    /** Reports a failed cycle, as the driver does. */
     private void report(Decision held) {
         try {
             cycle.fail(ModelStore.ID, held, failures > 0, Optional.empty());
@@ -133,7 +136,7 @@ final class SimulatedDaemon {
         }
     }
 
-    private void decided(Result result) {
+    private void handleResult(Result result) {
         Decision decision = result.decision();
         oracle.decided(decision);
         oracle.tried(result.outcome());
@@ -144,11 +147,11 @@ final class SimulatedDaemon {
             cluster.trace("ensembled decides " + decision);
         }
         if (result.outcome().flatMap(Outcome::rejection).isPresent()) {
-            // The next cycle follows at once, and decides what the rejection means.
+            // The next cycle runs immediately, and decides how to handle the rejection.
             nextCycleAt = cluster.now() + STEP_TO_CYCLE_MS;
             return;
         }
-        conclude(withOutcome(result));
+        recordDecision(withOutcome(result));
         if (last.get() instanceof Decision.Act) {
             nextCycleAt = cluster.now() + STEP_TO_CYCLE_MS;
         } else if (decision instanceof Decision.Wait wait && wait.until().isPresent()) {
@@ -185,12 +188,12 @@ final class SimulatedDaemon {
                 : new Decision.Wait(gate, rollout.reason(), Optional.of(Instant.MAX));
     }
 
-    private void conclude(Decision decision) {
+    private void recordDecision(Decision decision) {
         last = Optional.of(decision);
         decidedAt = cluster.now();
-        String by = gateOf(decision);
-        if (!by.equals(held)) {
-            held = by;
+        String gateName = gateOf(decision);
+        if (!gateName.equals(held)) {
+            held = gateName;
             heldSince = cluster.now();
         }
     }

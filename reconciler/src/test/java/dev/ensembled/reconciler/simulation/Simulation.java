@@ -80,7 +80,7 @@ final class Simulation {
     /**
      * The result of a history.
      *
-     * @param violation the invariant that did not hold; empty if all did
+     * @param violation the violated invariant, if any
      */
     record Verdict(Optional<String> violation, int cycles, List<String> trace) {}
 
@@ -107,7 +107,7 @@ final class Simulation {
                     store.pushedSpec().bytes());
         }
         int firstLeader = cluster.peers.leader().map(member -> member.id).orElse(0);
-        // Many large snapshots, one after the other, take longer.
+        // Transferring several large snapshots in a row takes longer.
         long bound = history.lastEventEndsAt() + (history.has(EventType.GROW_DATA) ? 3 * BOUND_MS : BOUND_MS);
         while (!isQuiescent() && cluster.now() < bound) {
             advance();
@@ -122,7 +122,7 @@ final class Simulation {
         }
     }
 
-    /** Advances to the next event of the history, action of the model or reconcile cycle. */
+    /** Advances to the next history event, model action or reconcile cycle. */
     private void advance() {
         long event = injected < history.events().size()
                 ? history.events().get(injected).at()
@@ -184,7 +184,7 @@ final class Simulation {
         }
     }
 
-    /** Whether all events have ended and the daemon has nothing more to do, or reports the same gate for a long time. */
+    /** Whether all events are over, and the daemon is either done or has reported the same gate for a long time. */
     private boolean isQuiescent() {
         long ended = history.lastEventEndsAt();
         if (injected < history.events().size() || daemon.lastDecision().isEmpty() || cluster.now() < ended) {

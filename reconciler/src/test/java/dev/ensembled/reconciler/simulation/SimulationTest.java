@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs the reconciler against the model, with histories that are generated from consecutive seeds, and checks every
- * invariant; then switches off one rule at a time, which some history must detect. See docs/testing.md.
+ * Runs the reconciler against the model with generated histories, and checks every invariant. Then disables one rule at
+ * a time, and checks that some history detects it. See docs/testing.md.
  */
 class SimulationTest {
     private static final Logger LOG = Logger.getLogger(SimulationTest.class.getName());
@@ -28,8 +28,8 @@ class SimulationTest {
     private static final long SEED =
             RANDOM ? RandomGenerator.getDefault().nextInt(1, Integer.MAX_VALUE) : Long.parseLong(SEED_PROPERTY);
 
-    /** How many histories are searched for one that detects a mutation, when the file of seeds is written. */
-    private static final long SEARCHED = 20_000;
+    /** How many histories to search for one that detects a mutation, when the seed file is updated. */
+    private static final long SEARCH_LIMIT = 20_000;
 
     @BeforeAll
     static void printSeed() {
@@ -64,7 +64,7 @@ class SimulationTest {
         Optional<History> detecting =
                 seeds.of(mutation).filter(runner::fails).filter(history -> !unchanged.fails(history));
         if (detecting.isEmpty() && Boolean.getBoolean("golden.update")) {
-            detecting = runner.firstFailing(1, SEARCHED);
+            detecting = runner.firstFailing(1, SEARCH_LIMIT);
             if (detecting.isPresent()) {
                 seeds.write(mutation, detecting.get());
             }

@@ -23,14 +23,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Stops and starts in the simulation, each together with a second event (docs/invariants.md, rule 18). */
+/** Simulates stops and starts, each combined with a second event (docs/invariants.md, rule 18). */
 class StopSimulationTest {
     private static final Event STOP = at(40_000, PUSH_STOP);
 
     /** Several progress deadlines and scheduled backups later. */
     private static final Event START = at(400_000, PUSH_START);
 
-    private static final long MEANWHILE = 200_000;
+    private static final long WHILE_STOPPED = 200_000;
     private static final String STOPS = "ensembled stops all servers";
     private static final String STOPPED = "event: no server runs";
     private static final String STARTS = START.toString();
@@ -42,7 +42,7 @@ class StopSimulationTest {
         return new Event(time, type, 1, 0);
     }
 
-    /** Returns the trace of these events, in which every invariant has held, including that no acknowledged write is lost. */
+    /** Runs the events, asserts that all invariants hold and no acknowledged write is lost, and returns the trace. */
     private static String run(Event... events) {
         return run(false, events);
     }
@@ -90,7 +90,7 @@ class StopSimulationTest {
             int boundary = 0;
             do {
                 Event kill = new Event(push.at() - 1, KILL_DAEMON_AT_BOUNDARY, ++boundary, 0);
-                trace = run(STOP, at(MEANWHILE, PUSH_CONFIG), START, kill);
+                trace = run(STOP, at(WHILE_STOPPED, PUSH_CONFIG), START, kill);
                 assertThat(before(STARTS, after(STOPS, trace))).doesNotContain(CREATED);
                 assertThat(after(STARTS, trace)).contains(SETTLED).doesNotContain("BOOTSTRAP");
                 trace = after(push.toString(), trace);
@@ -102,8 +102,8 @@ class StopSimulationTest {
 
     @ParameterizedTest
     @EnumSource(names = {"PUSH_CONFIG", "PUSH_VERSION", "PUSH_PASSWORD_ROTATION"})
-    void changeThatIsPushedMeanwhileIsRolledOutAfterTheStart(EventType push) {
-        String trace = run(STOP, new Event(MEANWHILE, push, 0, 0), START);
+    void changePushedWhileStoppedIsRolledOutAfterTheStart(EventType push) {
+        String trace = run(STOP, new Event(WHILE_STOPPED, push, 0, 0), START);
 
         assertStaysStoppedUntilTheStart(trace);
         assertThat(before("writes the pod template", after(STARTS, trace)).split(CREATED, -1))
@@ -127,7 +127,7 @@ class StopSimulationTest {
     }
 
     @Test
-    void rollingRestartEndsBeforeTheStop() {
+    void rollingRestartFinishesBeforeTheStop() {
         String trace = run(at(STOP.at() - 3_000, PUSH_CONFIG), STOP, START);
 
         assertThat(before(STOPS, trace).split("ensembled evicts", -1)).hasSize(4);
@@ -143,7 +143,7 @@ class StopSimulationTest {
     }
 
     @Test
-    void scaleGoesOnAfterTheStartWhereverItWasStopped() {
+    void interruptedScalingResumesAfterTheStart() {
         for (int voters : List.of(0, 3)) {
             for (long earlier = 500; earlier < 16_000; earlier += 1_500) {
                 assertStaysStoppedUntilTheStart(
@@ -153,18 +153,18 @@ class StopSimulationTest {
     }
 
     @Test
-    void memberWhoseDiskIsLostMeanwhileJoinsAsANewOne() {
-        String trace = run(STOP, at(MEANWHILE, DELETE_VOLUME), START);
+    void memberThatLosesItsDiskWhileStoppedRejoins() {
+        String trace = run(STOP, at(WHILE_STOPPED, DELETE_VOLUME), START);
 
         assertStaysStoppedUntilTheStart(trace);
         assertThat(after(STARTS, trace)).contains("permits member 1 to start: JOIN");
     }
 
     @Test
-    void majorityOfDisksThatIsLostMeanwhileIsRestoredAndNotBootstrapped() {
+    void losingMostDisksWhileStoppedLeadsToARestoreNotABootstrap() {
         String trace = run(
                 STOP,
-                new Event(MEANWHILE, EventType.DELETE_VOLUMES, 2, 0),
+                new Event(WHILE_STOPPED, EventType.DELETE_VOLUMES, 2, 0),
                 START,
                 at(START.at() + 60_000, EventType.RESTORE_BACKUP));
 
@@ -173,22 +173,22 @@ class StopSimulationTest {
 
     @ParameterizedTest
     @EnumSource(names = {"RECREATE_RESOURCE", "RECREATE_ALL_OBJECTS"})
-    void lostStatusNeitherStartsNorBootstrapsNorNeedsAnotherApproval(EventType loss) {
+    void ensembleStaysStoppedWhenItsStatusIsLost(EventType loss) {
         assertStaysStoppedUntilTheStart(
-                run(at(10_000, PUSH_APPROVAL), STOP, at(50_000, APPROVE), at(MEANWHILE, loss), START));
+                run(at(10_000, PUSH_APPROVAL), STOP, at(50_000, APPROVE), at(WHILE_STOPPED, loss), START));
     }
 
     @Test
     void lostStatusReleasesNothingAtTheStart() {
         String trace =
-                run(STOP, at(MEANWHILE, PUSH_UNPULLABLE_IMAGE), at(START.at() - 1, EventType.RECREATE_RESOURCE), START);
+                run(STOP, at(WHILE_STOPPED, PUSH_UNPULLABLE_IMAGE), at(START.at() - 1, EventType.RECREATE_RESOURCE), START);
 
         assertThat(trace).containsOnlyOnce(CREATED + " 3.9.4/missing:1");
     }
 
     @ParameterizedTest
     @EnumSource(names = {"PUSH_APPROVAL", "PUSH_PAUSE"})
-    void membersAreRepairedWhileTheStopIsHeld(EventType obstacle) {
+    void membersAreRepairedWhileTheStopIsBlocked(EventType obstacle) {
         String trace = run(at(10_000, obstacle), STOP, at(60_000, EventType.DELETE_ALL_PODS));
 
         assertThat(after("delete all pods", trace)).contains(CREATED).doesNotContain(STOPS);
@@ -205,21 +205,21 @@ class StopSimulationTest {
 
     @Test
     void newEnsembleIsBootstrappedAtItsFirstStart() {
-        String trace = run(true, at(0, PUSH_STOP), at(MEANWHILE, EventType.RECREATE_RESOURCE), START);
+        String trace = run(true, at(0, PUSH_STOP), at(WHILE_STOPPED, EventType.RECREATE_RESOURCE), START);
 
         assertThat(before(STARTS, trace)).contains(STOPPED).doesNotContain(CREATED, "applied");
         assertThat(after(STARTS, trace)).contains("BOOTSTRAP", SETTLED);
     }
 
     @Test
-    void bootstrapIsStoppedAndGoesOnAtAnyMoment() {
+    void bootstrapResumesAfterAStopAtAnyMoment() {
         for (long time = 20; time < 6_000; time += time / 2) {
             assertThat(after(STARTS, run(true, at(time, PUSH_STOP), START))).contains(SETTLED);
         }
     }
 
     @Test
-    void rollbackEndsBeforeTheStop() {
+    void rollbackFinishesBeforeTheStop() {
         for (long earlier = 500; earlier < 8_000; earlier += 1_500) {
             String trace = run(at(STOP.at() - earlier, ROLL_BACK), STOP, START);
 

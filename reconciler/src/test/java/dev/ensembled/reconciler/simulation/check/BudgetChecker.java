@@ -11,11 +11,14 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 
-/** Checks the value of the ensemble's own PDB by what it lets a drain do: rules 3 and 13. */
+/** Checks that the ensemble's PDB allows exactly the drains that it should: rules 3 and 13. */
 public final class BudgetChecker {
 
-    /** With any other event, the PDB may be late or open on purpose: the daemon is away, a probe is wrong, or a restart may be the repair. */
-    private static final Set<EventType> PLAIN = EnumSet.of(
+    /**
+     * The events under which the PDB must protect the quorum. With any other event it may lag or be relaxed on purpose:
+     * the daemon is down, a probe is wrong, or a restart may be the repair.
+     */
+    private static final Set<EventType> BENIGN_EVENTS = EnumSet.of(
             EventType.PUSH_CONFIG,
             EventType.PUSH_IMAGE,
             EventType.PUSH_VERSION,
@@ -35,10 +38,10 @@ public final class BudgetChecker {
     public BudgetChecker(ModelCluster cluster, History history) {
         this.cluster = cluster;
         this.protectsQuorum =
-                history.voters() >= 3 && history.events().stream().allMatch(event -> PLAIN.contains(event.type()));
+                history.voters() >= 3 && history.events().stream().allMatch(event -> BENIGN_EVENTS.contains(event.type()));
     }
 
-    /** A drain must not get to evict one of two voters while the third one is rejoining. */
+    /** A drain must not evict one of two voters while the third is rejoining. */
     public void afterEvent() {
         Membership committed = cluster.log.committed();
         for (ModelMember evicted : cluster.api.takeDrained()) {

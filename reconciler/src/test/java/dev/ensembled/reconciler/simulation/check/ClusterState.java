@@ -19,11 +19,11 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The true state of the cluster at one time, by which the daemon is judged, whatever it observed.
+ * The true state of the cluster at one time. The daemon is judged by this, whatever it observed.
  *
  * @param committed the newest membership that was ever committed
  * @param hasServed whether a write was ever acknowledged
- * @param reconcileRequested whether a request to reconcile now is not handled yet
+ * @param reconcileRequested whether a reconcile request is pending
  * @param approved whether the restarts are approved for this generation of the spec
  */
 record ClusterState(
@@ -126,7 +126,7 @@ record ClusterState(
                 member.exists
                         && (!member.template.equals(wanted)
                                 || !member.template.reportedVersion().equals(wanted.version())
-                                || waitsForAnotherMount(member)),
+                                || needsRemount(member)),
                 member.template.reportedVersion(),
                 member.readySince,
                 Math.max(member.modeSince, member.readySince),
@@ -138,7 +138,7 @@ record ClusterState(
                 member.template.passesSanityTest());
     }
 
-    private static boolean waitsForAnotherMount(ModelMember member) {
+    private static boolean needsRemount(ModelMember member) {
         return member.instance().filter(member.disk.volume()::needsRestartOf).isPresent();
     }
 
@@ -150,22 +150,24 @@ record ClusterState(
         return members.stream().filter(MemberState::inMembership).toList();
     }
 
-    /** What a sanity test holds for: these pods, in this membership. */
+    /** Identifies the pods and the membership for which a sanity test is valid. */
     String fingerprint() {
         return inMembership().stream().map(MemberState::uid).collect(Collectors.toCollection(TreeSet::new)) + "/"
                 + committed.version();
     }
 
-    /** Whether the spec may ask for a downgrade. A spec that is refused does not keep a server that exists from joining. */
+    /**
+     * Whether the spec may be rejected as a downgrade. A rejected spec does not keep an existing server from joining.
+     */
     boolean mayBeRefused() {
         return pushedSpec.template().version().startsWith("3.8");
     }
 
-    boolean isWanted(int id) {
+    boolean isDesired(int id) {
         return id <= pushedSpec.voters() + pushedSpec.observers();
     }
 
-    /** Whether the members in sync are a quorum of a membership, with one member left out. */
+    /** Whether the members in sync form a quorum of the membership without the given member. */
     boolean isQuorum(Membership membership, int without) {
         return QuorumPeers.isMajority(
                 members.stream()
@@ -180,7 +182,7 @@ record ClusterState(
         return isQuorum(committed, id);
     }
 
-    /** Whether the members that run and have their data are a quorum without this one. */
+    /** Whether the running members that have their data form a quorum without the given member. */
     boolean othersCanElect(int id) {
         long others = members.stream()
                 .filter(member ->

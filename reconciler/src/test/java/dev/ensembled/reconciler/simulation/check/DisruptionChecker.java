@@ -44,14 +44,14 @@ final class DisruptionChecker {
 
     /** Rule 6: the daemon moves at most one member to a bad revision. */
     void stopped(ModelMember member, ClusterState state) {
-        // A server that is not a member and did not start is only restarted for its join.
+        // A non-member that failed to start is restarted only so that it can join.
         if (state.member(member.id).inMembership() || member.reportedDisk == Instance.Disk.FINE) {
             stopped.add(member.id);
         }
         movedToBadRevision.removeIf(id -> isGoodRevision(cluster.member(id).template) || !counts(id, state));
-        // A member without data starts at no revision, so it shows nothing of this one.
+        // A member without data cannot start at any revision, so it says nothing about this one.
         boolean hasData = member.reportedDisk == Instance.Disk.FINE;
-        // The sanity test does not run while a member hangs, so it cannot have shown that a revision refuses clients.
+        // The sanity test does not run while a member hangs, so it cannot have shown that a revision rejects clients.
         boolean couldNotBeTested = member.hangs()
                 && cluster.api.template().orElseGet(store::template).isGood();
         if (hasData
@@ -71,7 +71,7 @@ final class DisruptionChecker {
     }
 
     private static boolean counts(int id, ClusterState state) {
-        return state.member(id).inMembership() || state.isWanted(id);
+        return state.member(id).inMembership() || state.isDesired(id);
     }
 
     private static boolean isGoodRevision(ModelTemplate template) {
@@ -92,7 +92,7 @@ final class DisruptionChecker {
         require(!allWereUp || QuorumPeers.isMajority(up, committed), "the voters that are up are not a quorum");
     }
 
-    /** Rule 4: a roll without faults restarts each member once, in the planned order, with one election. */
+    /** Rule 4: without faults, a rolling restart restarts each member once, in the planned order, with one election. */
     void requireMinimalDisruption(int firstLeader) {
         int elections = cluster.peers.elections();
         if (history.hasRoll()) {

@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Checks how a history ends after its last event: the ensemble has converged, or the daemon reports the true cause. */
+/** Checks the final state of a history: either the ensemble has converged, or the daemon reports the true cause. */
 public final class FinalStateChecker {
     private final History history;
     private final ModelCluster cluster;
@@ -39,7 +39,7 @@ public final class FinalStateChecker {
         Decision decision =
                 last.orElseThrow(() -> new InvariantViolation("the daemon made no decision after the last event"));
         boolean explained = decision instanceof Decision.Done ? isConverged() : isExpected(decision);
-        // The last cycle may have read caches that are behind.
+        // The last cycle may have read from stale caches.
         if (decision.isDone() && !history.has(EventType.LAG_CACHES) && any(this::servesWithPermit)) {
             throw new InvariantViolation("a member keeps its start permit, which a backup would copy");
         }
@@ -54,11 +54,11 @@ public final class FinalStateChecker {
     }
 
     private boolean isConverged() {
-        PushedSpec wanted = store.pushedSpec();
-        if (wanted.stopped()) {
+        PushedSpec spec = store.pushedSpec();
+        if (spec.stopped()) {
             return !any(member -> member.exists) && store.status().isTrue(EnsembleStatus.STOPPED);
         }
-        Membership members = ModelReconfigurer.of(wanted.voters(), wanted.observers());
+        Membership members = ModelReconfigurer.of(spec.voters(), spec.observers());
         return cluster.peers.commits()
                 && cluster.log.committed().sameAs(members)
                 && cluster.members.stream()
@@ -93,10 +93,10 @@ public final class FinalStateChecker {
 
     private boolean isExpectedWait(Wait wait) {
         return switch (wait.gate()) {
-            case RECONFIGURATION -> hasNonCommittingLeader() || leaderRefusesPassword();
+            case RECONFIGURATION -> hasNonCommittingLeader() || leaderRejectsPassword();
             case PAUSED -> store.pushedSpec().controls().paused();
             case QUORUM -> cluster.log.committed().voters().size() == 2;
-            // A member that is to be restarted later is not ready, and uses up the budget.
+            // A member that is restarted later in the plan is not ready, and exhausts the PDB.
             case BUDGET -> any(member -> member.responses.reportsNotServingUntilRestart());
             case APPROVAL -> !ClusterState.of(cluster, store).approved();
 
@@ -105,7 +105,7 @@ public final class FinalStateChecker {
     }
 
     private boolean isExpectedStall(Stalled stalled) {
-        // The reports of such a member count as true, even if another member could be healed.
+        // The daemon believes a member that claims not to serve, even if a different member could be healed.
         if (stalled.gate().toString().startsWith("member-")
                 && any(member -> member.responses.reportsNotServingUntilRestart())) {
             return true;
@@ -113,7 +113,7 @@ public final class FinalStateChecker {
         return switch (stalled.gate()) {
             case REFUSED_BY_API, EVICTION_REFUSED -> isRejected(stalled.gate());
             // Such a leader cannot remove a lost member, and is not restarted while a member is down.
-            case RECONFIGURATION -> hasNonCommittingLeader() || leaderRefusesPassword();
+            case RECONFIGURATION -> hasNonCommittingLeader() || leaderRejectsPassword();
             case DATA_BEHIND -> history.has(EventType.RESTORE_OLD_BACKUP);
             case DATA_LOST ->
                 !isMajority(member -> member.disk.isUsable() && cluster.nodes.canUseVolumeOf(member))
@@ -127,7 +127,7 @@ public final class FinalStateChecker {
                         || (hasNonCommittingLeader()
                                 && ((cannotMoveLeader() && !mustBeReplaced())
                                         || history.has(EventType.RESTORE_OLD_BACKUP)));
-            case UNKNOWN_MEMBER -> any(this::isOnDownNode) || any(this::hangsInDoubt);
+            case UNKNOWN_MEMBER -> any(this::isOnDownNode) || any(this::hangIsInconclusive);
             case MEMBER_HUNG -> any(member -> member.hangs() && !mustBeRestarted(member));
             case STOP -> any(this::isOnDownNode);
             case RESTORE ->
@@ -150,14 +150,20 @@ public final class FinalStateChecker {
         };
     }
 
-    /** For all that the daemon sees, the server may be loading its data, or be the one that the leader counts or syncs. */
-    private boolean hangsInDoubt(ModelMember member) {
+    /**
+     * As far as the daemon can see, the server may be loading its data, or be the one that the leader counts or is
+     * syncing.
+     */
+    private boolean hangIsInconclusive(ModelMember member) {
         boolean leaderHasAnother =
                 any(other -> other.responses.reportsNotServingUntilRestart() || other.mode == ModelMember.Mode.SYNCING);
         return member.hangs() && (member.starting || leaderHasAnother);
     }
 
-    /** A hung server stays only in a pause, without a quorum of the others, or while a revision is in doubt (rule 6). */
+    /**
+     * A hung server must be restarted, except during a pause, without a quorum of the others, or while a revision is
+     * suspect (rule 6).
+     */
     private boolean mustBeRestarted(ModelMember hung) {
         String tested = store.status().memory().sanityTestedRevision();
         boolean staysOnTestedRevision = hung.template.id().equals(tested)
@@ -169,13 +175,13 @@ public final class FinalStateChecker {
         return !isPaused() && !isInDoubt && ClusterState.of(cluster, store).quorumWithout(hung.id);
     }
 
-    /** A person may choose a survivor whose disk is lost too. */
+    /** The user may choose a survivor whose disk is lost too. */
     private boolean recoversFromALostDisk() {
         Recovery recovery = store.status().memory().recovering();
         return recovery != null && !cluster.member(recovery.survivor()).disk.isUsable();
     }
 
-    /** A push from before the failure of a member is no fix, and waits as any other. */
+    /** A push that predates the member's failure is not a fix, so it needs approval like any other. */
     private boolean waitsForApproval(ModelMember member) {
         return store.status()
                 .condition(Release.PENDING)
@@ -184,7 +190,7 @@ public final class FinalStateChecker {
                 .isPresent();
     }
 
-    /** Whether what was pushed last cannot reach the servers. */
+    /** Whether the last push cannot reach the servers. */
     private boolean isBlocked() {
         return ClusterState.of(cluster, store).mayBeRefused()
                 || history.has(EventType.REJECT_TEMPLATE)
@@ -199,7 +205,7 @@ public final class FinalStateChecker {
                         || history.has(EventType.REJECT_TEMPLATE);
     }
 
-    /** The status is lost, members with data cannot serve at the wanted revision, and the stall says so. */
+    /** The status is lost, members with data cannot serve at the desired revision, and the stall reports this. */
     private boolean isMembershipUnknown(Stalled stalled) {
         return Stream.of(
                                 EventType.RECREATE_RESOURCE,
@@ -221,7 +227,7 @@ public final class FinalStateChecker {
     }
 
     /** The leader accepts no known password, and is not restarted while a member is down, or with two voters. */
-    private boolean leaderRefusesPassword() {
+    private boolean leaderRejectsPassword() {
         Membership committed = cluster.log.committed();
         boolean cannotLeave =
                 committed.voters().size() == 2 || any(member -> member.exists && !member.serves(cluster.now()));
@@ -232,16 +238,19 @@ public final class FinalStateChecker {
                         .isPresent();
     }
 
-    /** The leader may not be replaced, and the stall says so. */
+    /** The leader may not be replaced, and the stall reports this. */
     private boolean explainsNonCommittingLeader(Stalled stalled) {
         return !mayBeReplaced() && stalled.reason().contains("ZOOKEEPER-4708");
     }
 
-    /** A member refuses the sanity test, at the wanted revision, or at another one while it may not be restarted. */
+    /**
+     * Whether a member fails the sanity test, either at the desired revision or at an old one from which it may not be
+     * restarted.
+     */
     private boolean failsSanityTestByRevision() {
         return any(member -> member.serves(cluster.now())
                 && !member.template.passesSanityTest()
-                && (member.template.equals(wantedNow()) || cannotRestart(member) || wouldSpread(member)));
+                && (member.template.equals(desiredTemplate()) || cannotRestart(member) || wouldSpread(member)));
     }
 
     private boolean cannotRestart(ModelMember member) {
@@ -254,11 +263,14 @@ public final class FinalStateChecker {
                 || !state.mayRestart(state.member(member.id));
     }
 
-    /** The leader refuses writes that came through a member of the wanted revision, which may be the bad one. */
+    /**
+     * The leader rejects writes that came through a member at the desired revision, so that revision may be the bad
+     * one.
+     */
     private boolean wouldSpread(ModelMember member) {
         return member.leads
                 && !member.template.acceptsWritesAsLeader()
-                && any(other -> other.template.equals(wantedNow()));
+                && any(other -> other.template.equals(desiredTemplate()));
     }
 
     private boolean mustBeReplaced() {
@@ -278,7 +290,7 @@ public final class FinalStateChecker {
     }
 
     /** A log volume is added or dropped only when the ensemble is healthy. */
-    private ModelTemplate wantedNow() {
+    private ModelTemplate desiredTemplate() {
         return cluster.api.fresh().templateFor(store.template());
     }
 
@@ -299,11 +311,14 @@ public final class FinalStateChecker {
                 committed);
     }
 
-    /** A member that does not serve is at a bad revision, which is the wanted one, or the push that would heal it is held. */
+    /**
+     * Whether a member does not serve because of a bad revision, and either that is the desired revision or the fix is
+     * blocked.
+     */
     private boolean isStuckAtBadRevision(Stalled stalled) {
         return cluster.members.stream()
                 .filter(member -> !member.serves(cluster.now()) && !member.template.isGood())
-                .anyMatch(member -> member.template.equals(wantedNow())
+                .anyMatch(member -> member.template.equals(desiredTemplate())
                         || stalled.reason().contains("end the pause")
                         || isBlocked()
                         || waitsForApproval(member));

@@ -22,7 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** In a history without faults, the steps that the daemon takes after a push are those of the forecast made at the push. */
+/** Checks that, in a history without faults, the daemon takes exactly the steps that were forecast at the push. */
 public final class ForecastChecker {
     private final ModelCluster cluster;
     private final ModelStore store;
@@ -38,7 +38,7 @@ public final class ForecastChecker {
         this.forecaster = forecaster;
     }
 
-    /** A commit was accepted. */
+    /** Makes the forecast for a newly accepted commit. */
     public void afterCommit() {
         if (!history.isWithoutFaults()) {
             return;
@@ -54,14 +54,14 @@ public final class ForecastChecker {
                 cluster.clock().instant()));
     }
 
-    /** The daemon has taken a step. */
+    /** Records a step that the daemon has taken. */
     public void taken(Step step) {
         if (isCompared(step)) {
             taken.add(describe(step));
         }
     }
 
-    /** At the end of the history. */
+    /** Compares the steps with the forecast, at the end of the history. */
     public void check() {
         forecast.ifPresent(expected -> {
             List<String> steps = expected.steps().stream()
@@ -76,18 +76,18 @@ public final class ForecastChecker {
     }
 
     /**
-     * How often the sanity test runs depends on how long servers take to start; and whether a server that is removed, to
-     * join again as a voter, gets a start permit depends on whether it still serves.
+     * Ignores steps that depend on timing. The number of sanity tests depends on how long servers take to start. A
+     * server that is removed to rejoin as a voter gets a start permit only if it has stopped serving.
      */
     private boolean isCompared(Step step) {
-        boolean permitsFormerMember = step instanceof MemberStep.PermitStart permit
+        boolean permitsOriginalMember = step instanceof MemberStep.PermitStart permit
                 && permit.member() <= history.voters() + history.observers();
         return step.kind() != StepKind.RunningSanityTest
-                && !permitsFormerMember
+                && !permitsOriginalMember
                 && !describe(step).isEmpty();
     }
 
-    /** A forecast leaves out how the PDB closes and opens again while members join. */
+    /** A forecast omits the steps that tighten and relax the PDB while members join. */
     private static String describe(Step step) {
         return step instanceof EnsembleStep.Apply apply
                 ? new EnsembleStep.Apply(

@@ -21,13 +21,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * In a history without faults, the rollout history has exactly the steps that were taken. In any other it may lack steps,
- * whose daemon was killed or whose status could not be written, but has none that was not taken, and none twice.
+ * Checks the rollout history. Without faults, it has exactly the steps that were taken. With faults, it may lack steps,
+ * because the daemon was killed or the status could not be written. It never has a duplicate or a step that was not
+ * taken.
  */
 public final class HistoryChecker {
     private static final String BOOTSTRAP = StepKind.Bootstrapping.name();
-    /** The steps that nothing takes: they are in the status. */
-    private static final Set<String> RECORDS = Set.of(
+    /** The steps that only change the status, and never reach the platform. */
+    private static final Set<String> STATUS_ONLY_STEPS = Set.of(
             BOOTSTRAP,
             StepKind.BeginningRestore.name(),
             StepKind.EndingRestore.name(),
@@ -50,7 +51,7 @@ public final class HistoryChecker {
         this.history = history;
     }
 
-    /** A step took effect, whether the daemon received the response or not. */
+    /** Records a step that took effect, whether or not the daemon received the response. */
     public void taken(Step step) {
         taken.add(step.describe() + instance(step).map(Instance::uid).orElse(""));
     }
@@ -66,11 +67,11 @@ public final class HistoryChecker {
         return step instanceof MemberStep.Replace replace ? Optional.of(replace.instance()) : Optional.empty();
     }
 
-    /** At the end of the history. */
+    /** Runs the checks at the end of the history. */
     public void check(Optional<Decision> last) {
         List<RecordedStep> steps = store.rolloutHistory()
                 .steps()
-                .filter(step -> !RECORDS.contains(step.kind()))
+                .filter(step -> !STATUS_ONLY_STEPS.contains(step.kind()))
                 .toList();
         List<String> recorded = steps.stream()
                 .map(step -> step.step() + Objects.requireNonNullElse(step.instance(), ""))
@@ -79,7 +80,7 @@ public final class HistoryChecker {
             require(recorded.equals(taken), "the rollout history differs: recorded " + recorded + ", taken " + taken);
         }
         require(
-                isPartOf(recorded, taken),
+                isSubsequence(recorded, taken),
                 "a step is recorded twice, or was not taken: recorded " + recorded + ", taken " + taken);
         require(
                 store.rolloutHistory()
@@ -93,7 +94,7 @@ public final class HistoryChecker {
         requireReadable();
     }
 
-    private static boolean isPartOf(List<String> recorded, List<String> taken) {
+    private static boolean isSubsequence(List<String> recorded, List<String> taken) {
         int found = 0;
         for (String step : taken) {
             if (found < recorded.size() && recorded.get(found).equals(step)) {

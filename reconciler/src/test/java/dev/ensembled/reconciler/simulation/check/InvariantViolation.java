@@ -1,6 +1,6 @@
 package dev.ensembled.reconciler.simulation.check;
 
-/** An invariant does not hold. */
+/** Thrown when an invariant is violated. */
 public final class InvariantViolation extends RuntimeException {
     private static final long serialVersionUID = 1;
 

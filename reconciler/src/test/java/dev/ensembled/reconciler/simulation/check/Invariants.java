@@ -15,7 +15,7 @@ final class Invariants {
     /**
      * Creates the invariants for one state.
      *
-     * @param acknowledged the zxid that each member had at least acknowledged
+     * @param acknowledged the highest zxid that each member is known to have acknowledged
      * @param testedFingerprint the instances and membership for which the last sanity test passed
      */
     Invariants(ClusterState state, Map<Integer, Long> acknowledged, String testedFingerprint) {
@@ -52,7 +52,7 @@ final class Invariants {
         require(inMembership.stream().filter(MemberState::leads).count() == 1, action + " without exactly one leader");
     }
 
-    /** All members except the candidate, which serves and is not ready, are healthy. */
+    /** Requires that all members are healthy except the candidate, which serves but is not ready. */
     void requireOthersHealthy(String action, MemberState candidate) {
         state.inMembership().stream()
                 .filter(other -> other.id() != candidate.id())
@@ -88,7 +88,7 @@ final class Invariants {
                 "eviction although a budget allows no disruption");
     }
 
-    /** An unready pod may be evicted although the budget allows no disruption. */
+    /** An unready pod may be evicted even if the PDB allows no disruption. */
     void requireBudgetsForUnready(MemberState candidate) {
         require(
                 state.budgets().stream().allMatch(Budget::current)

@@ -15,10 +15,10 @@ import java.util.Set;
 
 /** Checks at the end of a history that a blocked or failed change has blocked nothing else: rules 13 and 14. */
 public final class LivenessChecker {
-    private static final Set<Gate> OF_A_CHANGE =
+    private static final Set<Gate> BLOCKED_CHANGE_GATES =
             EnumSet.of(Gate.REFUSED, Gate.REFUSED_BY_API, Gate.EVICTION_REFUSED, Gate.APPROVAL, Gate.BACKUP);
 
-    /** Backups are scheduled for every minute, and wait for a member until its progress deadline. */
+    /** Backups are scheduled every minute, and may wait for a member until its progress deadline. */
     private static final long BACKUP_WITHIN_MS = 180_000;
 
     private final ModelCluster cluster;
@@ -36,7 +36,7 @@ public final class LivenessChecker {
             return;
         }
         require(!last.isDone() || !store.pushedSpec().chroot() || cluster.log.hasChroot(), "the chroot does not exist");
-        // After the loss of the Secret with the password, the membership cannot change before the leader is restarted.
+        // If the password's Secret is lost, the membership cannot change until the leader is restarted.
         boolean reconfigures =
                 cluster.peers.leader().filter(store::acceptsPassword).isPresent();
         // A learner joins only an ensemble that looks healthy and passes the sanity test (rule 8).
@@ -46,7 +46,7 @@ public final class LivenessChecker {
                         member.template.passesSanityTest() && !member.responses.reportsNotServingUntilRestart());
         if (reconfigures
                 && looksHealthy
-                && last.closedGate().filter(OF_A_CHANGE::contains).isPresent()) {
+                && last.closedGate().filter(BLOCKED_CHANGE_GATES::contains).isPresent()) {
             requireFullStrength(last);
         }
         if (last.closedGate().filter(Gate.MEMBER_IMAGE::equals).isPresent()) {
@@ -68,12 +68,15 @@ public final class LivenessChecker {
                 "backups have stopped at " + last);
     }
 
-    /** A pause also stops membership changes, and a server that the spec no longer asks for does not join again. */
+    /**
+     * Exempts two cases: a pause also stops membership changes, and a server that was dropped from the spec does not
+     * rejoin.
+     */
     private void requireFullStrength(Decision last) {
         ClusterState state = ClusterState.of(cluster, store);
         state.members().stream()
                 .filter(member -> member.exists()
-                        && state.isWanted(member.id())
+                        && state.isDesired(member.id())
                         && !store.pushedSpec().controls().paused())
                 .filter(member -> member.id() <= cluster.log.committed().highest()
                         || last.closedGate().orElseThrow() != Gate.REFUSED)
@@ -82,7 +85,10 @@ public final class LivenessChecker {
                         "member " + member.id() + " is not repaired at " + last));
     }
 
-    /** While the servers on a new revision cannot start, a lost pod has to come back on the tested one, unless the log has moved since. */
+    /**
+     * While a new revision cannot start, a lost pod must come back on the tested revision, unless the log has moved
+     * since.
+     */
     private void requireTestedTemplate() {
         String tested = store.status().memory().sanityTestedRevision();
         ModelTemplate template = cluster.api.template().orElseThrow();

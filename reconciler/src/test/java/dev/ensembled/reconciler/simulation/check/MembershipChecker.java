@@ -31,7 +31,7 @@ final class MembershipChecker {
             require(!state.hasServed(), action + " after the ensemble had served");
         } else {
             require(!state.committed().has(step.member()), action + ", which is a member");
-            require(state.isWanted(step.member()) || state.mayBeRefused(), action + ", which is not wanted");
+            require(state.isDesired(step.member()) || state.mayBeRefused(), action + ", which is not wanted");
         }
     }
 
@@ -54,12 +54,15 @@ final class MembershipChecker {
             invariants.requireHealthy(action);
             invariants.requireSanityTest(action);
             require(
-                    isWanted(step) || (state.mayBeRefused() && step.change() == MembershipChange.JOIN),
+                    isDesired(step) || (state.mayBeRefused() && step.change() == MembershipChange.JOIN),
                     action + ", which the spec does not ask for");
         }
     }
 
-    /** A voter joins, and with all that can join, the ensemble tolerates more failures than now. */
+    /**
+     * Whether the step adds a voter, and the ensemble will tolerate more failures once all available voters have
+     * joined.
+     */
     private boolean restoresTolerance(EnsembleStep.Reconfigure step) {
         Set<Integer> voters = new TreeSet<>(step.to().voters());
         state.members().stream()
@@ -91,9 +94,12 @@ final class MembershipChecker {
         return ids;
     }
 
-    /** Removal of a member without data, or that is not wanted, when the others are known and a quorum before and after. */
+    /**
+     * A member may be removed if it has no data or is no longer desired. The others must be known, and form a quorum
+     * before and after.
+     */
     private void beforeRemovalOfLost(String action, MemberState lost, Membership to) {
-        require(!lost.diskUsable() || !state.isWanted(lost.id()), action + ", which is wanted and has its data");
+        require(!lost.diskUsable() || !state.isDesired(lost.id()), action + ", which is wanted and has its data");
         require(
                 state.quorumWithout(lost.id()) && state.isQuorum(to, lost.id()),
                 action + " when the others are not a quorum");
@@ -104,7 +110,7 @@ final class MembershipChecker {
         }
     }
 
-    private boolean isWanted(EnsembleStep.Reconfigure step) {
+    private boolean isDesired(EnsembleStep.Reconfigure step) {
         int voters = state.pushedSpec().voters();
         int id = step.member();
         boolean handsOff = state.pushedSpec().controls().handOff()
@@ -112,16 +118,20 @@ final class MembershipChecker {
                 && state.member(id).outdated();
         return switch (step.change()) {
             case JOIN ->
-                // It may have been partitioned a moment ago, which cannot be observed; the quorum does not need it.
-                state.isWanted(id) && step.to().voters().contains(id) == id <= voters;
+                // The learner may have been partitioned a moment ago, which cannot be observed. The quorum does not
+                // need it.
+                state.isDesired(id) && step.to().voters().contains(id) == id <= voters;
             case PROMOTE -> id <= voters;
             case DEMOTE -> id > voters || handsOff;
-            case REMOVE -> !state.isWanted(id) || mustRejoinToVote(id, voters);
+            case REMOVE -> !state.isDesired(id) || mustRejoinToVote(id, voters);
             case CHANGE_WEIGHTS, CLOSE_PLAIN_PORT, OPEN_PLAIN_PORT -> false;
         };
     }
 
-    /** ZooKeeper counts only followers for a new voter: next to a single voter, an observer leaves and joins as a voter. */
+    /**
+     * ZooKeeper counts only followers towards a new quorum. With a single voter, an observer must therefore leave and
+     * rejoin as a voter.
+     */
     private boolean mustRejoinToVote(int id, int voters) {
         Membership next = state.committed().with(id, true);
         long following = state.members().stream()
@@ -133,7 +143,7 @@ final class MembershipChecker {
         return id <= voters && state.committed().observers().contains(id) && !QuorumPeers.isMajority(following, next);
     }
 
-    /** A backup replaces only data that is lost: the servers that still have theirs could not serve with it. */
+    /** A backup may replace only lost data: the servers that still have their data must be too few for a quorum. */
     void beforeRestore() {
         long usable = state.inMembership().stream()
                 .filter(member -> member.voter() && member.diskUsable())

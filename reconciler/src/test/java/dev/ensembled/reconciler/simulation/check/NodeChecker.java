@@ -33,7 +33,7 @@ public final class NodeChecker {
         require(tried.add(cluster.nodes.placement()), "rebalancing in a loop");
     }
 
-    /** Rule 9: the model's volumes are deleted with their PVCs. */
+    /** Rule 9: only a replacement volume may be deleted, because the model deletes a volume with its PVC. */
     public void beforeMove(ModelMember member) {
         require(member.disk.wasEmptied, "deletion of the original volume of member " + member.id);
     }

@@ -25,8 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The test oracle: checks each step of the daemon against the true state of the cluster. What others change between the
- * observation and the step is not the daemon's fault, so a step is judged by the state at the time of the fresh observation.
+ * The test oracle, which checks each step of the daemon against the true state of the cluster. A step is judged by the
+ * state at the time of its fresh observation, because later changes by others are not the daemon's fault.
  */
 public final class Oracle {
     public final NodeChecker nodes;
@@ -90,7 +90,7 @@ public final class Oracle {
         recordAcknowledged();
     }
 
-    /** A step has stopped this pod. */
+    /** Called when a step has stopped the member's pod. */
     public void stopped(ModelMember member) {
         recordAcknowledged();
         disruptions.stopped(member, state);
@@ -149,7 +149,7 @@ public final class Oracle {
         new RestartChecker(state, invariants(), store.status(), savedFor()).beforeRestart(step);
     }
 
-    /** The version before whose upgrade the data was saved last. */
+    /** The target version of the last upgrade for which the data was saved. */
     private String savedFor() {
         return store.pushedSpec().backups() ? backups.madeBeforeUpgradeTo() : snapshotFor;
     }
@@ -169,7 +169,10 @@ public final class Oracle {
                 .beforeReplace(step.member(), step.reasons().contains(RestartReason.HUNG));
     }
 
-    /** Rule 5: Ready needs a write under the observed leader. Rule 6: a server that still receives data is late, and has not failed. */
+    /**
+     * Rule 5: Ready requires a write under the observed leader. Rule 6: a server that is still receiving data is late,
+     * not failed.
+     */
     public void decided(Decision decision) {
         if (decision instanceof Decision.Done done && !done.stopped()) {
             require(
@@ -188,12 +191,12 @@ public final class Oracle {
         }
     }
 
-    /** Rule 13: rejected steps leave cycles to other decisions. No history has as many at once, or takes as many steps without a wait. */
+    /** Rule 13: rejected steps must leave cycles for other decisions. No valid history comes near either limit. */
     public void tried(Optional<Outcome> outcome) {
         rejectedInARow = outcome.flatMap(Outcome::rejection).isPresent() ? rejectedInARow + 1 : 0;
         require(rejectedInARow < 10, "the daemon does nothing but repeat rejected steps");
         takenInARow =
-                outcome.filter(ended -> ended.isApplied() || ended.isStale()).isPresent() ? takenInARow + 1 : 0;
+                outcome.filter(result -> result.isApplied() || result.isStale()).isPresent() ? takenInARow + 1 : 0;
         require(takenInARow < 1000, "the daemon takes steps without end");
     }
 
@@ -211,7 +214,7 @@ public final class Oracle {
         source.afterCommit(updated);
     }
 
-    /** At the end of a history with nothing but one push. */
+    /** Called at the end of a history that consists of a single push. */
     public void requireMinimalDisruption(int firstLeader) {
         disruptions.requireMinimalDisruption(firstLeader);
     }

@@ -12,7 +12,7 @@ import dev.ensembled.reconciler.spec.model.RolloutSpec.Approval;
 
 /** Checks each write of a new pod template: rule 14. */
 final class ReleaseChecker {
-    /** The daemon dates a push by its first report of it, which lost requests and restarts delay. */
+    /** The daemon dates a push by when it first reports it, and lost requests and restarts can delay that. */
     private static final long REPORTED_WITHIN_MS = 20_000;
 
     private final ModelCluster cluster;
@@ -27,7 +27,7 @@ final class ReleaseChecker {
         this.history = history;
     }
 
-    /** A resource without a status is as new as a push. */
+    /** A resource that has lost its status counts as newly pushed. */
     void observed() {
         if (!store.template().equals(pushed) || store.status().conditions().isEmpty()) {
             pushed = store.template();
@@ -39,7 +39,7 @@ final class ReleaseChecker {
      * Fails unless the template may be written.
      *
      * @param decidedAt the time of the observation on which the step was decided
-     * @param savedFor the version before whose upgrade the data was saved last
+     * @param savedFor the target version of the last upgrade for which the data was saved
      */
     void beforeRelease(ModelTemplate template, long decidedAt, String savedFor) {
         ClusterState state = ClusterState.of(cluster, store);
@@ -63,7 +63,9 @@ final class ReleaseChecker {
         require(!isUpgrade || template.version().equals(savedFor), release + " before the data was saved");
     }
 
-    /** Whether a member has been away since before the push. A cache may show such a member for a while after its return. */
+    /**
+     * Whether a member has been down since before the push. A stale cache may still show it as down after its return.
+     */
     private boolean mayBeFix() {
         return cluster.members.stream()
                 .anyMatch(member -> member.ready

@@ -6,7 +6,7 @@ import dev.ensembled.reconciler.observed.Instance;
 import dev.ensembled.reconciler.simulation.check.ClusterState.MemberState;
 import dev.ensembled.reconciler.simulation.model.ModelMember.Mode;
 
-/** Checks the deletion of an instance in which no server serves: rules 1, 3 and 7. */
+/** Checks the deletion of an instance whose server does not serve: rules 1, 3 and 7. */
 final class ReplacementChecker {
     private final ClusterState state;
 
@@ -23,7 +23,7 @@ final class ReplacementChecker {
             require(state.othersCanElect(id), replacement + " when the others are not a quorum");
             return;
         }
-        // A learner that is not a member has no vote, and the leader does not count it: nothing shows that it serves.
+        // A learner that is not a member has no vote and is not counted by the leader, so nothing shows that it serves.
         require(!candidate.serves() || !candidate.inMembership(), replacement + " while it served");
         if (isHung) {
             requireHung(replacement, candidate);

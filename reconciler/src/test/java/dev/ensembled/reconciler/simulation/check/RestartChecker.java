@@ -21,7 +21,7 @@ final class RestartChecker {
      * Creates a checker for one step.
      *
      * @param status the stored status
-     * @param snapshotFor the version before whose upgrade the last snapshot was taken
+     * @param snapshotFor the target version of the last upgrade for which a snapshot was taken
      */
     RestartChecker(ClusterState state, Invariants invariants, EnsembleStatus status, String snapshotFor) {
         this.state = state;
@@ -60,7 +60,7 @@ final class RestartChecker {
 
     private void requireNextOfPlan(String restart, MemberState candidate) {
         require(candidate.outdated(), restart + ", which is not outdated");
-        // While a revision refuses the sanity test, its members, or the leader, are restarted first and untested.
+        // While a revision fails the sanity test, its members or the leader are restarted first, without a test.
         boolean refused = !candidate.passesSanityTest()
                 || state.inMembership().stream().anyMatch(member -> member.leads() && !member.passesSanityTest());
         if (!refused) {
@@ -83,7 +83,7 @@ final class RestartChecker {
     /** Rule 4. */
     private void requireOrder(String restart, MemberState candidate) {
         for (MemberState other : state.inMembership()) {
-            boolean later = !other.outdated() || !state.isWanted(other.id()) || rank(other) >= rank(candidate);
+            boolean later = !other.outdated() || !state.isDesired(other.id()) || rank(other) >= rank(candidate);
             require(later, restart + " before member " + other.id());
         }
     }
@@ -92,28 +92,28 @@ final class RestartChecker {
         return member.leads() ? 2 : member.voter() ? 1 : 0;
     }
 
-    /** The first member of another version has served for the soak period before the second one follows. */
+    /** The first member on a new version must serve for the soak period before the second is restarted. */
     private void requireSoak(String restart, MemberState candidate) {
-        String wanted = state.pushedSpec().template().version();
-        List<MemberState> ahead = state.inMembership().stream()
-                .filter(member -> member.serves() && member.reportedVersion().equals(wanted))
+        String targetVersion = state.pushedSpec().template().version();
+        List<MemberState> upgraded = state.inMembership().stream()
+                .filter(member -> member.serves() && member.reportedVersion().equals(targetVersion))
                 .toList();
-        boolean first = ahead.isEmpty() || candidate.reportedVersion().equals(wanted);
+        boolean first = upgraded.isEmpty() || candidate.reportedVersion().equals(targetVersion);
         require(
                 first
-                        || ahead.stream()
+                        || upgraded.stream()
                                 .anyMatch(member -> state.at() - member.readySince() >= PushedSpec.SOAK.toMillis()),
                 restart + " within the soak period");
     }
 
     private void requireSnapshot(String restart, MemberState candidate) {
-        String wanted = state.pushedSpec().template().version();
+        String targetVersion = state.pushedSpec().template().version();
         boolean first = state.members().stream()
-                .noneMatch(member -> member.serves() && member.reportedVersion().equals(wanted));
+                .noneMatch(member -> member.serves() && member.reportedVersion().equals(targetVersion));
         boolean supported = state.inMembership().stream()
                 .allMatch(member -> member.reportedVersion().startsWith("3.9"));
         require(
-                !first || !supported || wanted.equals(snapshotFor),
+                !first || !supported || targetVersion.equals(snapshotFor),
                 restart + " for an upgrade from " + candidate.reportedVersion() + " without a snapshot");
     }
 }

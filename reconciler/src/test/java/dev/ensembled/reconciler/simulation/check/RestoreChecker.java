@@ -17,12 +17,12 @@ final class RestoreChecker {
         this.backups = backups;
     }
 
-    /** The servers of an ensemble that has its data are about to be stopped. */
+    /** Called before the servers of an ensemble that still has its data are stopped for a rollback. */
     void beforeRollback() {
-        Optional<Long> asked = store.rollbackAskedAt();
-        require(asked.isPresent(), "a rollback that no person asked of this ensemble");
-        require(backups.lastFilledAt() < asked.get(), "a request for a rollback acts twice");
-        require(backups.hasOneSince(asked.get()), "a rollback without a backup of the present data");
+        Optional<Long> requestedAt = store.rollbackAskedAt();
+        require(requestedAt.isPresent(), "a rollback that no person asked of this ensemble");
+        require(backups.lastFilledAt() < requestedAt.get(), "a request for a rollback acts twice");
+        require(backups.hasOneSince(requestedAt.get()), "a rollback without a backup of the present data");
     }
 
     void afterEvent() {

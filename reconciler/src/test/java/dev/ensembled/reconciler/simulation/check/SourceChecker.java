@@ -21,11 +21,11 @@ final class SourceChecker {
     private final Set<EnsembleId> removed = new HashSet<>();
     private final Map<EnsembleId, Document> before = new HashMap<>();
 
-    /** The ensembles that a commit took away together with others; no history confirms a removal. */
-    private final Set<EnsembleId> takenTogether = new HashSet<>();
+    /** The ensembles that a commit removed together with others. No history confirms a removal, so they must stay. */
+    private final Set<EnsembleId> droppedTogether = new HashSet<>();
 
     void afterCommit(ModelSource source) {
-        countWhatIsTaken(source);
+        trackDroppedDocuments(source);
         for (EnsembleId id : ModelRepository.IDS) {
             Document document = source.repository().document(id);
             Optional<StoredEnsemble> stored = source.stored(id);
@@ -41,26 +41,26 @@ final class SourceChecker {
         }
     }
 
-    private void countWhatIsTaken(ModelSource source) {
-        Set<EnsembleId> taken = new HashSet<>();
+    private void trackDroppedDocuments(ModelSource source) {
+        Set<EnsembleId> dropped = new HashSet<>();
         for (EnsembleId id : ModelRepository.IDS) {
             Document now = source.repository().document(id);
             if (now != Document.MISSING) {
-                takenTogether.remove(id);
+                droppedTogether.remove(id);
             } else if (before.getOrDefault(id, Document.VALID) != Document.MISSING && !removed.contains(id)) {
-                // An invalid document of an ensemble that does not exist takes nothing away with it
-                taken.add(id);
+                // Dropping the invalid document of an already removed ensemble removes nothing.
+                dropped.add(id);
             }
             before.put(id, now);
         }
-        if (taken.size() > 1) {
-            takenTogether.addAll(taken);
+        if (dropped.size() > 1) {
+            droppedTogether.addAll(dropped);
         }
     }
 
     private void requireRemovable(EnsembleId id, ModelSource source) {
         require(
-                !takenTogether.contains(id),
+                !droppedTogether.contains(id),
                 "ensemble " + id + " was removed together with others, without a confirmation");
         boolean mayBeRemoved = source.lastGoodSpec(id).deletionPolicy() == DeletionPolicy.Delete
                 && source.repository().isRemovedBeyondDoubt(id);

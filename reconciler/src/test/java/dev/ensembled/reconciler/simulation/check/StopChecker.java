@@ -15,7 +15,7 @@ final class StopChecker {
     private final ModelCluster cluster;
     private final ModelStore store;
 
-    /** From a stop until a server is ready again. */
+    /** True from a stop until a server is ready again. */
     private boolean isDown;
 
     private long lastWithoutReplicas;
@@ -43,7 +43,7 @@ final class StopChecker {
         isDown = state.hasServed();
     }
 
-    /** A server that cannot start may need the release. */
+    /** A release before the start is allowed only if a server may need it in order to start. */
     void beforeRelease(ModelTemplate template) {
         boolean mayHaveFailed = cluster.api.replicas() > 0
                 && (cluster.now() - lastWithoutReplicas >= PushedSpec.PROGRESS_DEADLINE.toMillis()

@@ -3,7 +3,7 @@ package dev.ensembled.reconciler.simulation.history;
 import dev.ensembled.reconciler.simulation.history.EventType.Category;
 
 /**
- * One event of a history: a commit, a request of a person, or a fault.
+ * One event of a history: a commit, a user's request, or a fault.
  *
  * @param at milliseconds since the start of the history
  * @param member the affected member; for an event type with variants, the number of the variant
@@ -14,7 +14,7 @@ public record Event(long at, EventType type, int member, long duration) {
     private static final int[] VOTERS = {1, 3, 3, 5, 5, 7};
     private static final String[] VERSIONS = {"3.9.5", "3.9.4", "3.8.4"};
 
-    /** Whether the event changes the cluster without ensembled: not a commit, a request, or a fault of a call. */
+    /** Whether the event changes the cluster directly, unlike a commit, a request or a failed call. */
     boolean isClusterFault() {
         return is(Category.MEMBER) || is(Category.CLUSTER);
     }

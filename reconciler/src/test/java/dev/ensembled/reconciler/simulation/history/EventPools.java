@@ -78,7 +78,7 @@ import static dev.ensembled.reconciler.simulation.history.EventType.TAKE_NODE_DO
 import java.util.EnumSet;
 import java.util.Set;
 
-/** The event types from which a history is drawn. A type that is listed several times is as many times as likely. */
+/** The pools of event types from which a history is drawn. Listing a type several times increases its weight. */
 final class EventPools {
     static final EventType[] GOOD_PUSHES = {PUSH_CONFIG, PUSH_IMAGE, PUSH_SCALE, PUSH_SCALE};
     static final EventType[] PUSHES = {
@@ -240,7 +240,7 @@ final class EventPools {
     static final EventType[] STARTS = {EventType.PUSH_START};
     static final EventType[] CANCELLATIONS = {EventType.CANCEL_RESTORE};
 
-    /** What keeps a change from being rolled out. */
+    /** Events that block a change from being rolled out. */
     static final EventType[] OBSTACLES = {
         PUSH_APPROVAL,
         PUSH_APPROVAL,
@@ -258,13 +258,13 @@ final class EventPools {
 
     static final EventType[] LOSSES = {DELETE_POD, DELETE_POD, DELETE_VOLUME};
 
-    /** A hang, and what looks like one. */
+    /** A hang, and faults that look like one. */
     static final EventType[] SILENCES = {
         EventType.HANG_SERVER, EventType.HANG_SERVER, EventType.OVERLOAD_SERVER, EventType.LOAD_SLOWLY
     };
 
     static final EventType[] LOG_VOLUME_PUSHES = {EventType.PUSH_LOG_VOLUME};
 
-    /** Errors at one ordinal, which keep the StatefulSet controller from the later ones. */
+    /** Errors at one ordinal, which keep the StatefulSet controller from reaching later ordinals. */
     static final EventType[] CONTROLLER_ERRORS = {EventType.REJECT_POD, EventType.HOLD_DELETED_CLAIM};
 }

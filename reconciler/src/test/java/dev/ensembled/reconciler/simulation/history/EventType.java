@@ -122,7 +122,7 @@ public enum EventType {
         MEMBER,
         /** Objects, the storage, or all members. */
         CLUSTER,
-        /** A call of the daemon, or the daemon itself. */
+        /** The daemon or one of its calls. */
         CALL
     }
 
@@ -138,7 +138,7 @@ public enum EventType {
         return category;
     }
 
-    /** The description with these arguments, of which a type without placeholders ignores all. */
+    /** Formats the description. A type without placeholders ignores the arguments. */
     String describe(Object... arguments) {
         return description.formatted(arguments);
     }

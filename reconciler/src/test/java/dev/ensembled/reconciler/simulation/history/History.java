@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The events of one run of the simulation, and the initial size of the ensemble. A run is deterministic: all delays are
- * derived from the seed, the member and the incarnation of its pod, so that removing an event changes the rest of the run
- * as little as possible.
+ * The events of one simulation run, and the initial size of the ensemble. A run is deterministic. All delays are
+ * derived from the seed, the member and the incarnation of its pod, so that removing an event changes the rest of the
+ * run as little as possible.
  *
  * @param bootstraps whether the ensemble does not exist at the start; otherwise all members are healthy
  * @param backups whether the spec asks for backups
@@ -27,7 +27,9 @@ public record History(long seed, int voters, int observers, boolean bootstraps, 
         return new HistoryGenerator(seed).history();
     }
 
-    /** Whether the only event, except faults of calls, is one push that needs a roll or a change of the membership. */
+    /**
+     * Whether the only event, apart from failed calls, is one push that needs a rolling restart or a membership change.
+     */
     public boolean isUndisturbed() {
         List<Event> others =
                 events.stream().filter(event -> !event.is(Category.CALL)).toList();
@@ -37,7 +39,7 @@ public record History(long seed, int voters, int observers, boolean bootstraps, 
                 && others.stream().allMatch(this::isHarmless);
     }
 
-    /** Whether the only event is one push that needs a roll or a change of the membership. */
+    /** Whether the only event is one push that needs a rolling restart or a membership change. */
     public boolean isWithoutFaults() {
         return isUndisturbed() && events.size() == 1;
     }
@@ -65,7 +67,7 @@ public record History(long seed, int voters, int observers, boolean bootstraps, 
         return voters + observers;
     }
 
-    /** When the last event has ended. */
+    /** The time at which the last event is over. */
     public long lastEventEndsAt() {
         return events.stream()
                 .mapToLong(event -> event.at() + event.duration())

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Generates a history from a seed. New draws go to the end of {@link #history}, so that existing seeds keep their other
- * events.
+ * Generates a history from a seed. Add new random draws at the end of {@link #history}, so that existing seeds keep
+ * their other events.
  */
 final class HistoryGenerator {
     private static final int[] SIZES = {3, 3, 3, 3, 3, 5, 5, 7, 1, 1, 2};

@@ -14,7 +14,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The API server with the controllers of StatefulSet and budget. Keeps earlier states, which the daemon's caches return. */
+/**
+ * Models the API server with the StatefulSet and disruption controllers. Keeps earlier states, to simulate the daemon's
+ * stale caches.
+ */
 public final class ApiServer {
     private static final int MAX_SNAPSHOTS = 200;
     private static final long CONTROLLER_MS = 150;
@@ -45,7 +48,7 @@ public final class ApiServer {
         return history.getLast();
     }
 
-    /** The state that a cache returns which is current as of this time. */
+    /** Returns the state of a cache that was last updated at the given time. */
     public ApiSnapshot asOf(long time) {
         publish();
         Iterator<ApiSnapshot> newestFirst = history.descendingIterator();
@@ -104,13 +107,13 @@ public final class ApiServer {
         return logClaimTemplate;
     }
 
-    /** Sets the value of the ensemble's own PDB, and creates that if it is missing. */
+    /** Sets {@code maxUnavailable} of the ensemble's PDB, creating the PDB if it is missing. */
     public void applyBudget(int maxUnavailable) {
         budgets.apply(maxUnavailable);
         changed();
     }
 
-    /** The value of the ensemble's own PDB; empty if it does not exist. */
+    /** {@code maxUnavailable} of the ensemble's PDB; empty if the PDB does not exist. */
     public Optional<Integer> maxUnavailable() {
         return budgets.own();
     }
@@ -138,9 +141,12 @@ public final class ApiServer {
         return claimTemplateBytes;
     }
 
-    /** Applies the Service and the StatefulSet. The claim templates are immutable: they take effect for a new StatefulSet only. */
-    public void apply(ModelTemplate template, int wantedReplicas, long bytes) {
-        boolean differs = !actual.equals(Optional.of(template)) || replicas != wantedReplicas;
+    /**
+     * Applies the Service and the StatefulSet. Claim templates are immutable, so they take effect only for a new
+     * StatefulSet.
+     */
+    public void apply(ModelTemplate template, int desiredReplicas, long bytes) {
+        boolean differs = !actual.equals(Optional.of(template)) || replicas != desiredReplicas;
         if (applied.isEmpty()) {
             claimTemplateBytes = bytes;
             logClaimTemplate = template.log() != LogVolume.SHARED;
@@ -149,20 +155,20 @@ public final class ApiServer {
         actual = applied;
         serviceEdited &= rejects(EventType.REJECT_SERVICE);
         if (differs) {
-            scale(wantedReplicas);
+            scale(desiredReplicas);
         }
         changed();
     }
 
     /** Sets the number of replicas; the controller follows with a delay. */
-    public void scale(int wantedReplicas) {
-        replicas = wantedReplicas;
-        cluster.ensureMembers(wantedReplicas);
+    public void scale(int desiredReplicas) {
+        replicas = desiredReplicas;
+        cluster.ensureMembers(desiredReplicas);
         controllerActionAt = cluster.now() + CONTROLLER_MS;
         changed();
     }
 
-    /** Recreates the StatefulSet with other claim templates, and with the pod template that mounts them. */
+    /** Recreates the StatefulSet with new claim templates, and with the pod template that mounts them. */
     public void recreateStatefulSet(ModelTemplate template, long bytes) {
         applied = Optional.of(template);
         actual = applied;
@@ -172,8 +178,8 @@ public final class ApiServer {
         changed();
     }
 
-    void startHealthy(ModelTemplate template, int wantedReplicas, long bytes) {
-        apply(template, wantedReplicas, bytes);
+    void startHealthy(ModelTemplate template, int desiredReplicas, long bytes) {
+        apply(template, desiredReplicas, bytes);
         budgets.apply(1);
         compute(actual);
         controllerActionAt = ModelMember.NEVER;
@@ -221,7 +227,7 @@ public final class ApiServer {
         rejected.add(fault);
     }
 
-    /** Whether the writes that this fault is about are rejected. */
+    /** Whether the given rejection fault is active. */
     public boolean rejects(EventType fault) {
         return rejected.contains(fault);
     }
@@ -251,7 +257,7 @@ public final class ApiServer {
         changed();
     }
 
-    /** Deletes everything that ensembled created, except the claims. */
+    /** Deletes everything that ensembled created, except the PVCs. */
     void deleteObjects() {
         applied = Optional.empty();
         actual = Optional.empty();

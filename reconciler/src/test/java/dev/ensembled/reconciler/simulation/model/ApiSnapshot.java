@@ -22,7 +22,7 @@ import java.util.Set;
  * @param pending whether the controller has not yet seen the newest StatefulSet
  * @param incomplete the members whose pod the StatefulSet controller has to create
  * @param claimTemplateBytes the size in the volumeClaimTemplate
- * @param ownBudget the value of the ensemble's PDB; empty if that does not exist
+ * @param ownBudget {@code maxUnavailable} of the ensemble's PDB; empty if the PDB does not exist
  */
 public record ApiSnapshot(
         long at,
@@ -64,14 +64,14 @@ public record ApiSnapshot(
         return applied.isPresent() || !volumes.isEmpty() || highest() > 0;
     }
 
-    /** Returns the template that the spec asks for while the claim templates are as they are. */
+    /** Returns the desired pod template, adjusted to the current claim templates. */
     public ModelTemplate templateFor(ModelTemplate pushed) {
         return applied.isEmpty() && !logClaimTemplate
                 ? pushed
                 : pushed.with(pushed.log().now(logClaimTemplate));
     }
 
-    /** Whether the StatefulSet has to be recreated with other claim templates. */
+    /** Whether the StatefulSet has to be recreated with new claim templates. */
     boolean lags(Desired desired, long bytes) {
         return switch (LogVolume.of(desired).now(logClaimTemplate)) {
             case LEAVING -> logsAreOnDataVolumes;
@@ -80,7 +80,7 @@ public record ApiSnapshot(
         };
     }
 
-    List<ObjectState> objects(ModelTemplate wanted, int wantedReplicas, int maxUnavailable, boolean lags) {
+    List<ObjectState> objects(ModelTemplate desiredTemplate, int desiredReplicas, int maxUnavailable, boolean lags) {
         boolean first = applied.isEmpty();
         List<ObjectState> objects = new ArrayList<>();
         objects.add(object("Service", first ? State.MISSING : serviceEdited ? State.DRIFTED : State.CURRENT));
@@ -91,16 +91,16 @@ public record ApiSnapshot(
                         : ownBudget
                                 .map(value -> value == maxUnavailable ? State.CURRENT : State.OUTDATED)
                                 .orElse(State.DRIFTED)));
-        objects.add(object("StatefulSet", statefulSet(wanted, wantedReplicas, lags)));
+        objects.add(object("StatefulSet", statefulSet(desiredTemplate, desiredReplicas, lags)));
         return objects;
     }
 
-    private State statefulSet(ModelTemplate wanted, int wantedReplicas, boolean lags) {
+    private State statefulSet(ModelTemplate desiredTemplate, int desiredReplicas, boolean lags) {
         if (applied.isEmpty()) {
             return State.MISSING;
         } else if (!actual.equals(applied)) {
             return State.DRIFTED;
-        } else if (!actual.equals(Optional.of(wanted)) || replicas < wantedReplicas) {
+        } else if (!actual.equals(Optional.of(desiredTemplate)) || replicas < desiredReplicas) {
             return State.OUTDATED;
         }
         return lags ? State.LAGGING : State.CURRENT;

@@ -5,7 +5,10 @@ import dev.ensembled.reconciler.rollout.decision.DataStep;
 import dev.ensembled.reconciler.spec.model.Recovery;
 import java.util.Optional;
 
-/** What the servers have committed and acknowledged, and the invariants that no election may violate: rules 8 and 10. */
+/**
+ * Tracks what the servers have committed and acknowledged, and checks the invariants that no election may violate:
+ * rules 8 and 10.
+ */
 public final class CommitLog {
     private static final long FIRST_ZXID = 0x1_0000_0000L;
     private final ModelCluster cluster;
@@ -13,7 +16,7 @@ public final class CommitLog {
     private long epoch = 1;
     private long acknowledged;
     private boolean dataRolledBack;
-    /** The write that created the chroot; 0 if there is none. */
+    /** The zxid of the write that created the chroot; 0 if there is none. */
     private long chroot;
 
     private Optional<String> violation = Optional.empty();
@@ -44,7 +47,7 @@ public final class CommitLog {
         return violation;
     }
 
-    /** The leader acknowledges this number of writes, which all servers in sync have. */
+    /** The leader acknowledges the given number of writes, and all servers in sync receive them. */
     void acknowledge(ModelMember leader, long writes) {
         leader.disk.zxid += writes;
         acknowledged = leader.disk.zxid;
@@ -105,14 +108,14 @@ public final class CommitLog {
     }
 
     /**
-     * Whether a newer membership was committed. The bootstrap membership without a version is the same as the one to which
-     * the first leader gave a version.
+     * Whether a newer membership was committed. The unversioned bootstrap membership counts as equal to the one that
+     * the first leader versioned.
      */
     private boolean isReplaced(Membership membership) {
         return membership.version() < committed.version() && !membership.sameAs(committed);
     }
 
-    /** A voter has started with an empty database. */
+    /** Called when a voter has started with an empty database. */
     void startedWithEmptyDatabase(ModelMember member) {
         if (member.disk.hasVoted) {
             violation = Optional.of(
@@ -120,7 +123,7 @@ public final class CommitLog {
         }
     }
 
-    /** A server sets its data aside, on which the others count while it is a member. */
+    /** Called when a server sets its data aside. A voter must not, because the others rely on its data. */
     void setsDataAside(ModelMember member) {
         if (member.disk.isUsable() && committed.voters().contains(member.id)) {
             violation = Optional.of("member " + member.id + " sets its good data aside while it is a voter");
@@ -131,7 +134,7 @@ public final class CommitLog {
         return acknowledged;
     }
 
-    /** The daemon puts a backup on a volume: of the writes, those are left that were acknowledged before the backup began. */
+    /** Restores a backup to a volume. Only the writes that were acknowledged before the backup began survive. */
     void restore(ModelMember member, long zxid, DataStep.FillVolumes step) {
         if (member.exists) {
             violation = Optional.of("the volume of member " + member.id + " is filled while its pod exists");

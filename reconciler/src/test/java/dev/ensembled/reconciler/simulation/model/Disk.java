@@ -22,7 +22,7 @@ public final class Disk {
     final int id;
     boolean hasClaim;
 
-    /** Until when a finalizer keeps its deleted PVC, so that no new pod can be created. */
+    /** Until when a finalizer holds the deleted PVC, so that no new pod can be created. */
     long claimTerminatingUntil;
 
     /** Whether the transaction log is on the log volume, where a pod without that volume does not find it. */
@@ -33,12 +33,12 @@ public final class Disk {
 
     /** The directory of a local volume is gone, so no container starts. */
     public boolean isUnmountable;
-    /** Whether the data that the member was created with is gone. */
+    /** Whether the member's original data is gone. */
     public boolean wasEmptied;
 
     Content content = Content.NOTHING;
     public long zxid;
-    /** The least epoch with which a leader begins that has this data. */
+    /** The lowest epoch that a leader with this data can start. */
     long epoch;
     /** The newest membership on the volume. */
     Membership membership = NO_MEMBERS;
@@ -53,7 +53,7 @@ public final class Disk {
     public long capacity;
     /** When the storage grows the volume. */
     long growsAt = ModelMember.NEVER;
-    /** Since when the file system waits for the next mount to grow. */
+    /** Since when the file system has been waiting for the next mount in order to expand. */
     private Optional<Instant> needsRestartSince = Optional.empty();
 
     private String failure = "";
@@ -83,7 +83,6 @@ public final class Disk {
         }
     }
 
-    /** Replaces the data on the volume by this. */
     void replaceContent(Content replacement) {
         content = replacement;
         loadFailed = false;
@@ -96,12 +95,12 @@ public final class Disk {
         }
     }
 
-    /** Puts a backup on the volume, with the membership that begins with it. */
-    void fill(long backedUp, long begins, Membership first) {
+    /** Restores a backup to the volume, together with its initial membership. */
+    void fill(long backupZxid, long firstEpoch, Membership first) {
         replaceContent(Content.DATA);
         hasClaim = true;
-        zxid = backedUp;
-        epoch = begins;
+        zxid = backupZxid;
+        epoch = firstEpoch;
         hasVoted = false;
         membership = first;
     }
@@ -123,7 +122,7 @@ public final class Disk {
         return !failure.isEmpty() && capacity < requested;
     }
 
-    /** The storage has grown the volume; the file system follows at once, or at the next mount. */
+    /** Completes the volume's expansion. The file system follows immediately, or at the next mount. */
     void grow(boolean whileMounted, long now) {
         growsAt = ModelMember.NEVER;
         if (whileMounted) {

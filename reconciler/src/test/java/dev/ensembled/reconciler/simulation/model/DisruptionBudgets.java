@@ -8,14 +8,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The disruption budgets, their controller, and the Eviction API. */
+/** Models the PDBs, the disruption controller, and the Eviction API. */
 final class DisruptionBudgets {
     private static final long BUDGET_MS = 120;
     private final ModelCluster cluster;
     private boolean own;
     private int maxUnavailable;
     private int allowed;
-    /** Whether the budget permits the eviction of a pod that is not ready. */
+    /** Whether the PDB permits the eviction of an unready pod. */
     private boolean allowsUnready;
 
     private boolean current;
@@ -32,14 +32,14 @@ final class DisruptionBudgets {
     }
 
     List<Budget> all() {
-        Set<Integer> everybody =
+        Set<Integer> allMembers =
                 cluster.members.stream().map(member -> member.id).collect(Collectors.toUnmodifiableSet());
         List<Budget> budgets = new ArrayList<>();
         if (own) {
-            budgets.add(new Budget("kafka-budget", everybody, allowed, current, own()));
+            budgets.add(new Budget("kafka-budget", allMembers, allowed, current, own()));
         }
         if (cluster.now() < foreignUntil) {
-            budgets.add(new Budget("team-budget", everybody, 0, true));
+            budgets.add(new Budget("team-budget", allMembers, 0, true));
         }
         return budgets;
     }
@@ -86,13 +86,16 @@ final class DisruptionBudgets {
         return changed;
     }
 
-    /** Asks the Eviction API: empty if it grants the eviction, which uses up one allowed disruption; else the refusal. */
+    /**
+     * Calls the Eviction API, and returns the reason if it denies the eviction. A granted eviction uses up one allowed
+     * disruption.
+     */
     Optional<String> evict(ModelMember member) {
         List<Budget> covering = all();
         if (covering.size() > 1) {
             return Optional.of("more than one budget");
         }
-        if (!member.ready && mayGoUnready()) {
+        if (!member.ready && canEvictUnready()) {
             podsChanged();
             return Optional.empty();
         }
@@ -106,10 +109,10 @@ final class DisruptionBudgets {
     }
 
     /**
-     * Whether an unready pod may be evicted: by the policy IfHealthyBudget, if enough other pods are healthy, and one has to be;
-     * always by the policy AlwaysAllow.
+     * Whether an unready pod may be evicted. AlwaysAllow always permits it. IfHealthyBudget permits it if the PDB
+     * requires at least one healthy pod, and enough are healthy.
      */
-    private boolean mayGoUnready() {
+    private boolean canEvictUnready() {
         return own && current && allowsUnready && cluster.now() >= foreignUntil && cluster.now() >= exhaustedUntil;
     }
 

@@ -20,7 +20,7 @@ final class FailureDetection {
         learnerPartitionFor = duration;
     }
 
-    /** The member has synced with the leader. */
+    /** Called when the member has synced with the leader. */
     void syncCompleted(ModelMember member) {
         if (learnerPartitionFor > 0 && !cluster.log.committed().has(member.id)) {
             member.partitionAt =
@@ -30,7 +30,7 @@ final class FailureDetection {
         }
     }
 
-    /** A server that lost its connections reports that it serves until it notices; then it starts an election. */
+    /** A disconnected server keeps reporting that it serves until it notices, and then starts an election. */
     boolean detectFailures() {
         boolean changed = false;
         for (ModelMember member : cluster.members) {

@@ -98,7 +98,7 @@ public final class FaultInjector {
         }
     }
 
-    /** A pod that runs there keeps running, and is unreachable. */
+    /** A pod on the node keeps running, but is unreachable. */
     private void takeNodeDown(ModelMember member, long until) {
         if (member.exists && member.phase == Phase.RUNNING) {
             member.nodeDownUntil = until;
@@ -111,19 +111,19 @@ public final class FaultInjector {
     }
 
     /**
-     * A volume on a node that is down cannot be deleted. Data loss before the bootstrap was observed is out of scope, see
-     * decision 0007.
+     * A volume on a node that is down cannot be deleted. Data loss before the bootstrap was observed is out of scope
+     * (see decision 0007).
      */
-    private void destroyDisk(ModelMember member, Content left) {
+    private void destroyDisk(ModelMember member, Content remaining) {
         if (cluster.now() >= member.nodeDownUntil && !cluster.peers.bootstrapping()) {
             member.mode = ModelMember.Mode.OFF;
             member.setMode(ModelMember.Mode.OFF, cluster.now());
-            member.disk.replaceContent(left);
+            member.disk.replaceContent(remaining);
             cluster.pods.terminate(member);
         }
     }
 
-    /** A backup tool re-creates the pods that are not being deleted, and whose node runs. */
+    /** Models a backup tool that recreates the pods, except those that are terminating or whose node is down. */
     private void restoreNamespace(boolean blank, boolean losesStatus) {
         for (ModelMember member : cluster.members) {
             if (member.exists && member.phase != Phase.TERMINATING && cluster.now() >= member.nodeDownUntil) {
@@ -138,7 +138,10 @@ public final class FaultInjector {
         }
     }
 
-    /** At most one member, with peers: otherwise nothing distinguishes it from a server that does not serve. */
+    /**
+     * Affects at most one member, and only one with peers. Otherwise nothing would distinguish it from a server that
+     * really does not serve.
+     */
     private void reportNotServingUntilRestart(ModelMember member) {
         if (member.mode == ModelMember.Mode.SERVING
                 && hasPeers(member)

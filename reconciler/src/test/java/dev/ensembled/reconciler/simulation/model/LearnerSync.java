@@ -76,7 +76,7 @@ public final class LearnerSync {
         }
     }
 
-    /** Servers that kept their former role take the new one. */
+    /** Servers that kept their previous role take the new one. */
     boolean endKeptRoles() {
         boolean changed = false;
         for (ModelMember member : cluster.members) {
@@ -88,7 +88,7 @@ public final class LearnerSync {
         return changed;
     }
 
-    /** The next server whose role changes keeps its former role for this time. */
+    /** Makes the next server whose role changes keep its previous role for the given duration. */
     void armKeptRole(long duration) {
         keepRoleFor = duration;
     }

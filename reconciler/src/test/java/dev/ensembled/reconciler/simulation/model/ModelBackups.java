@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Backups of the model: their content outlives the daemon, the jobs do not. Volumes are filled one after the other. */
+/** Models backups. Their content outlives the daemon, but the jobs do not. Volumes are restored one at a time. */
 public final class ModelBackups implements BackupJobs {
     private static final long BACKUP_MS = 4_000;
     private static final long VOLUME_MS = 1_500;
@@ -30,14 +30,14 @@ public final class ModelBackups implements BackupJobs {
     private Optional<Running> running = Optional.empty();
     private Optional<Fill> fill = Optional.empty();
     private Optional<RestoreSource> checked = Optional.empty();
-    /** Why the volumes of a member could not be read for this recovery. */
+    /** The recovery whose source volumes could not be read, if any. */
     private Optional<Recovery> unreadable = Optional.empty();
 
     private boolean partlyFilled;
     private long lastFilledAt;
     private Optional<String> handled = Optional.empty();
 
-    /** A backup that is being made, with what was acknowledged when it began. */
+    /** A backup in progress, with the zxid that was acknowledged when it began. */
     private record Running(DataStep.BackUp step, long since, long acknowledged) {}
 
     private static final class Fill {
@@ -58,16 +58,16 @@ public final class ModelBackups implements BackupJobs {
     }
 
     /**
-     * There are no backups yet.
+     * Starts without any backups.
      *
-     * @param taken is told each step
+     * @param taken called with each step
      */
     public ModelBackups(ModelCluster cluster, Consumer<Step> taken) {
         this.cluster = cluster;
         this.taken = taken;
     }
 
-    /** The version before whose upgrade the last backup was made that was made for one; empty if there is none. */
+    /** The target version of the last upgrade for which a backup was made; empty if there is none. */
     public String madeBeforeUpgradeTo() {
         return kept.stream()
                 .flatMap(backup -> Optional.ofNullable(backup.upgrade()).stream())
@@ -85,19 +85,21 @@ public final class ModelBackups implements BackupJobs {
         return kept.stream().anyMatch(backup -> backup.instant().toEpochMilli() >= time / 1000 * 1000);
     }
 
-    /** When the last filling of volumes began; 0 if none did. */
+    /** When the last restore of volumes began; 0 if none did. */
     public long lastFilledAt() {
         return lastFilledAt;
     }
 
-    /** Whether a filling has begun and not ended, which outlives the daemon but not the status. */
+    /**
+     * Whether a restore has started but not finished. This survives a daemon restart, but not the loss of the status.
+     */
     public boolean isPartlyFilled() {
         return partlyFilled;
     }
 
-    /** The process of the daemon has ended, and its jobs with it. */
+    /** Called when the daemon is killed, which aborts its jobs. */
     public void killed() {
-        goOn();
+        advanceJobs();
         running = Optional.empty();
         fill = Optional.empty();
         checked = Optional.empty();
@@ -106,12 +108,12 @@ public final class ModelBackups implements BackupJobs {
 
     @Override
     public Backups observe(Desired desired, EnsembleStatus status) {
-        goOn();
-        // As the daemon does, for a resource that was created again without its status.
-        Optional<RestoreSource> wanted = status.memory().wantedData();
+        advanceJobs();
+        // Like the daemon, drop the jobs of a resource that was recreated without its status.
+        Optional<RestoreSource> requested = status.memory().wantedData();
         fill = fill.filter(job -> status.memory().restoreSource().equals(Optional.of(job.step.from())));
-        checked = checked.filter(from -> wanted.equals(Optional.of(from)));
-        unreadable = unreadable.filter(from -> wanted.equals(Optional.of(from)));
+        checked = checked.filter(from -> requested.equals(Optional.of(from)));
+        unreadable = unreadable.filter(from -> requested.equals(Optional.of(from)));
         partlyFilled &= status.wasBootstrapped();
         BackupStatus known = new BackupStatus(
                 kept,
@@ -128,8 +130,8 @@ public final class ModelBackups implements BackupJobs {
         if (kept.isEmpty() && status.memory().recovering() == null) {
             return new Filling(Filling.State.FAILED, "there is no backup");
         }
-        boolean isWanted = status.memory().restoreSource().isPresent();
-        return fill.filter(job -> isWanted)
+        boolean isRequested = status.memory().restoreSource().isPresent();
+        return fill.filter(job -> isRequested)
                 .map(job -> job.isDone()
                         ? new Filling(Filling.State.DONE, "")
                         : new Filling(Filling.State.RUNNING, job.filled + " volumes are filled"))
@@ -172,7 +174,7 @@ public final class ModelBackups implements BackupJobs {
         return Optional.of(Long.parseLong(named(((RestoreSpec) from).backup()).zxid()));
     }
 
-    private void goOn() {
+    private void advanceJobs() {
         running.filter(job -> cluster.now() >= job.since() + BACKUP_MS).ifPresent(this::keep);
         fill.ifPresent(job -> {
             List<Integer> members = job.step.servers().stream().sorted().toList();

@@ -8,7 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** The model: a clock, members, peers, pods and API server, as a discrete-event simulation. Deterministic; one thread. */
+/**
+ * The root of the model: a discrete-event simulation of the clock, members, peers, pods and API server. Deterministic
+ * and single-threaded.
+ */
 public final class ModelCluster {
     /** Every member that ever had a pod, by id from 1. */
     public final List<ModelMember> members = new ArrayList<>();
@@ -122,7 +125,7 @@ public final class ModelCluster {
         }
     }
 
-    /** Running servers keep their connections; a pod that is created meanwhile finds no peers. */
+    /** Running servers keep their connections, but a pod that is created during the outage finds no peers. */
     void stopDns(long duration) {
         dnsDownUntil = Math.max(dnsDownUntil, now + duration);
     }
@@ -136,16 +139,16 @@ public final class ModelCluster {
         storageIsFull = true;
     }
 
-    /** With every second seed, file systems grow only at the next mount. */
+    /** With even seeds, file systems expand online; with odd seeds, only at the next mount. */
     private boolean growsWhileMounted() {
         return Math.floorMod(seed, 2L) == 0;
     }
 
     /** A duration that depends only on the seed, its purpose, the member and the incarnation of its pod. */
-    long delay(String purpose, ModelMember member, long least, long most) {
+    long delay(String purpose, ModelMember member, long min, long max) {
         long mixed = seed * 31 + purpose.hashCode();
-        return least
-                + new SplittableRandom(mixed * 31 + member.id * 1009L + member.incarnation).nextLong(most - least + 1);
+        return min
+                + new SplittableRandom(mixed * 31 + member.id * 1009L + member.incarnation).nextLong(max - min + 1);
     }
 
     public void trace(String message) {

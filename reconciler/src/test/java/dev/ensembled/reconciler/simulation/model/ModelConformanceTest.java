@@ -7,9 +7,11 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The model of ZooKeeper servers does what real servers do; RealConformanceTest holds the same table against those. */
+/**
+ * Checks that the model behaves like real ZooKeeper servers. RealConformanceTest runs the same table against real ones.
+ */
 class ModelConformanceTest {
-    /** Delays of the model follow from the seed. */
+    /** The model's delays depend on the seed. */
     private static final int SEEDS = 5;
 
     static List<Scenario> scenarios() throws IOException {
@@ -18,7 +20,7 @@ class ModelConformanceTest {
 
     @ParameterizedTest
     @MethodSource("scenarios")
-    void modelDoesWhatServersDo(Scenario scenario) {
+    void modelBehavesLikeRealServers(Scenario scenario) {
         for (int seed = 1; seed <= SEEDS; seed++) {
             new ScenarioRun(new ModelEnsemble(seed)).run(scenario);
         }

@@ -7,11 +7,11 @@ import dev.ensembled.reconciler.observed.Server;
 import dev.ensembled.reconciler.simulation.model.ModelMember.Mode;
 import java.util.function.BooleanSupplier;
 
-/** The servers of the model, without the daemon: the scenarios start, stop and reconfigure them. */
+/** The model's servers without the daemon. The conformance scenarios start, stop and reconfigure them directly. */
 final class ModelEnsemble implements EnsembleUnderTest {
-    private static final long PATIENCE_MS = 300_000;
+    private static final long TIMEOUT_MS = 300_000;
     private static final long LASTS_MS = 20_000;
-    private static final long LOOKS_EVERY_MS = 50;
+    private static final long POLL_INTERVAL_MS = 50;
     private static final long BYTES = 1L << 30;
     private final ModelCluster cluster;
     private final ObservationBuilder observations;
@@ -59,16 +59,16 @@ final class ModelEnsemble implements EnsembleUnderTest {
 
     @Override
     public void freeze(int id) {
-        cluster.member(id).frozenUntil = cluster.now() + 2 * PATIENCE_MS;
+        cluster.member(id).frozenUntil = cluster.now() + 2 * TIMEOUT_MS;
         cluster.runDueActions();
     }
 
     @Override
     public void thaw(int id) {
         ModelMember member = cluster.member(id);
-        // When it notices was set for the end of the freeze, which was not known then.
+        // The time at which the server notices was scheduled for the original end of the freeze, so move it forward.
         member.frozenUntil = cluster.now();
-        member.serverActionAt = member.stale ? cluster.now() + LOOKS_EVERY_MS : member.serverActionAt;
+        member.serverActionAt = member.stale ? cluster.now() + POLL_INTERVAL_MS : member.serverActionAt;
         cluster.runDueActions();
     }
 
@@ -90,7 +90,7 @@ final class ModelEnsemble implements EnsembleUnderTest {
         return answer;
     }
 
-    /** The client of the model writes whenever time passes. */
+    /** The model's client writes whenever time passes. */
     @Override
     public boolean write(int via) {
         ModelMember member = cluster.member(via);
@@ -115,9 +115,9 @@ final class ModelEnsemble implements EnsembleUnderTest {
 
     @Override
     public boolean await(BooleanSupplier condition) {
-        for (long end = cluster.now() + PATIENCE_MS;
+        for (long end = cluster.now() + TIMEOUT_MS;
                 cluster.now() < end;
-                cluster.advanceTo(cluster.now() + LOOKS_EVERY_MS)) {
+                cluster.advanceTo(cluster.now() + POLL_INTERVAL_MS)) {
             if (condition.getAsBoolean()) {
                 return true;
             }
@@ -129,7 +129,7 @@ final class ModelEnsemble implements EnsembleUnderTest {
     public boolean lasts(BooleanSupplier condition) {
         for (long end = cluster.now() + LASTS_MS;
                 cluster.now() < end;
-                cluster.advanceTo(cluster.now() + LOOKS_EVERY_MS)) {
+                cluster.advanceTo(cluster.now() + POLL_INTERVAL_MS)) {
             if (!condition.getAsBoolean()) {
                 return false;
             }

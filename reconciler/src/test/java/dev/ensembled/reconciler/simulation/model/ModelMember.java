@@ -40,7 +40,7 @@ public final class ModelMember {
     public long readySince;
     long createdAt;
     Optional<ModelNodes.Node> node = Optional.empty();
-    Optional<ModelNodes.Node> formerNode = Optional.empty();
+    Optional<ModelNodes.Node> previousNode = Optional.empty();
     boolean unschedulable;
     public int resourceVersion;
     long podActionAt = NEVER;
@@ -59,7 +59,7 @@ public final class ModelMember {
     public boolean leads;
     /** The server still reports that it serves, but its peers continue without it. */
     public boolean stale;
-    /** The server leads and commits nothing (ZOOKEEPER-4708). */
+    /** The server is the leader but commits nothing (ZOOKEEPER-4708). */
     public boolean nonCommitting;
 
     public long modeSince;
@@ -67,14 +67,14 @@ public final class ModelMember {
     long frozenUntil;
     /** Until when the server is too busy to answer the daemon and its probe. */
     private long overloadedUntil;
-    /** Until when a server that starts loads its data, with its client port open. */
+    /** Until when a starting server is loading its data, with its client port already open. */
     long loadsUntil;
     /** The process has not been ready since it was started. */
     public boolean starting;
 
     long unreadableUntil;
     long partitionedUntil;
-    /** Until when it cannot resolve the names of its peers. */
+    /** Until when the server cannot resolve its peers' names. */
     long findsPeersAt;
     /** When a partition from its peers starts. */
     long partitionAt = NEVER;
@@ -87,12 +87,12 @@ public final class ModelMember {
 
     /** Until when admission rejects a new pod of this member. */
     long podRejectedUntil;
-    /** The membership by which the server acts; a new one on disk becomes active with a delay. */
+    /** The membership that the server acts on. A new one on disk becomes active after a delay. */
     public Membership activeMembership = Disk.NO_MEMBERS;
 
     long activatesMembershipAt = NEVER;
 
-    /** The role that the server keeps, although its membership gives it another one. */
+    /** The old role that the server keeps, although the membership gives it a new one. */
     Optional<Role> keptRole = Optional.empty();
 
     long keepsRoleUntil = NEVER;
@@ -120,7 +120,7 @@ public final class ModelMember {
         return !permitUsed && hasPermit(how);
     }
 
-    /** Whether the server takes requests, in truth. */
+    /** Whether the server really accepts requests, whatever it reports. */
     public boolean serves(long now) {
         return mode == Mode.SERVING && !stale && !frozen(now);
     }
@@ -146,7 +146,7 @@ public final class ModelMember {
         }
     }
 
-    /** Whether the process itself answers nobody, whatever the network does. */
+    /** Whether the process itself is unresponsive, regardless of the network. */
     boolean isSilent(long now) {
         return frozen(now) || now < overloadedUntil || (mode == Mode.BOOTING && now < loadsUntil);
     }
@@ -170,7 +170,7 @@ public final class ModelMember {
     }
 
     /**
-     * Whether the server leads as the single voter: it is a quorum by itself, so it keeps leading while it is partitioned or
+     * Whether the server leads as the only voter. It is then a quorum by itself, and keeps leading while partitioned or
      * frozen, but not while its node is down.
      */
     boolean leadsAlone(long now) {
@@ -180,7 +180,9 @@ public final class ModelMember {
                 && activeMembership.voters().equals(Set.of(id));
     }
 
-    /** Whether the leader counts the server's acknowledgements: not while it keeps the role of an observer. */
+    /**
+     * Whether the leader counts the server's acknowledgements. It does not while the server keeps the observer role.
+     */
     public boolean votes() {
         return keptRole.isEmpty() || keptRole.get() != Role.OBSERVER;
     }
@@ -244,7 +246,7 @@ public final class ModelMember {
         bumpResourceVersion();
     }
 
-    /** The pod object has changed. */
+    /** Marks the pod object as changed. */
     void bumpResourceVersion() {
         resourceVersion++;
         cachedInstance = Optional.empty();
@@ -293,8 +295,8 @@ public final class ModelMember {
                     .problem(problem())
                     .reason(reason())
                     .ready(ready, Instant.ofEpochMilli(readySince))
-                    .location(node.map(its -> its.name))
-                    .zone(node.map(its -> its.zone))
+                    .location(node.map(assigned -> assigned.name))
+                    .zone(node.map(assigned -> assigned.zone))
                     .starting(starting && phase == Phase.RUNNING)
                     .disk(reportedDisk)
                     .permit(validPermit())

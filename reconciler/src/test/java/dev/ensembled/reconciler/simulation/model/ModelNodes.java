@@ -13,7 +13,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The nodes in three zones, with a scheduler that spreads pods where it can. In a history without events of nodes, pods have none. */
+/**
+ * Models nodes in three zones, with a scheduler that spreads pods where it can. In a history without node events, pods
+ * have no node.
+ */
 public final class ModelNodes {
     private static final int ZONES = 3;
 
@@ -47,20 +50,20 @@ public final class ModelNodes {
         }
     }
 
-    /** Gives the pod a node; returns false if it has to wait for one. */
+    /** Schedules the pod; returns false if no node is available. */
     boolean schedule(ModelMember member) {
         if (nodes.isEmpty()) {
             return true;
         }
-        Optional<Node> former = member.node.or(() -> member.formerNode);
+        Optional<Node> previous = member.node.or(() -> member.previousNode);
         member.node = Optional.empty();
         member.node = nodes.stream()
                 .filter(node -> isSchedulable(node) && reaches(member, node))
-                .min(Comparator.comparing((Node node) -> full && !former.equals(Optional.of(node)))
+                .min(Comparator.comparing((Node node) -> full && !previous.equals(Optional.of(node)))
                         .thenComparing(node -> pods().filter(node::equals).count())
                         .thenComparing(node -> pods().filter(other -> other.zone.equals(node.zone))
                                 .count()));
-        member.formerNode = former;
+        member.previousNode = previous;
         member.unschedulable = member.node.isEmpty();
         if (localVolumes && member.node.isPresent()) {
             member.disk.node = member.node;
@@ -96,7 +99,9 @@ public final class ModelNodes {
         membersOn(node).forEach(member -> member.drainUntil = until);
     }
 
-    /** Deletes a node with its pods. It registers again with its disks after this time; with 0, a new node takes its place. */
+    /**
+     * Deletes a node with its pods. The node returns with its disks after the duration; with 0, a new node replaces it.
+     */
     void delete(int number, long duration) {
         if (duration == 0 && canBeDeleted(node(number))) {
             addBeside(number);
@@ -129,7 +134,7 @@ public final class ModelNodes {
         }
     }
 
-    /** From now on, a pod finds room only where it was. */
+    /** From now on, a pod fits only on its previous node. */
     void fill() {
         full = true;
     }
@@ -146,7 +151,7 @@ public final class ModelNodes {
         return nodes.stream().anyMatch(node -> exists(node) && !isSchedulable(node));
     }
 
-    /** The deleted node that has the volume of this member. */
+    /** The deleted node that held this member's volume, if any. */
     public Optional<Node> lostBy(ModelMember member) {
         return member.disk.node.filter(node -> !exists(node));
     }
@@ -155,7 +160,7 @@ public final class ModelNodes {
         return lostBy(member).isEmpty() && !member.disk.isUnmountable;
     }
 
-    /** Gives a member another volume, on no node yet. */
+    /** Gives a member a new volume that is not bound to a node yet. */
     public void replaceVolume(ModelMember member) {
         member.setMode(ModelMember.Mode.OFF, cluster.now());
         member.disk.isUnmountable = false;

@@ -16,7 +16,7 @@ public final class ModelReconfigurer {
         this.cluster = cluster;
     }
 
-    /** The response to a request for a reconfiguration. */
+    /** The response to a reconfiguration request. */
     public enum Response {
         COMMITTED,
         NO_QUORUM,
@@ -68,7 +68,7 @@ public final class ModelReconfigurer {
         nonCommittingLeaderArmed = true;
     }
 
-    /** Another client commits the same members in a new version; one member activates it with a delay. */
+    /** A different client commits the same members with a new version. One member activates it late. */
     void recommit(ModelMember last, long lag) {
         if (cluster.peers.commits()) {
             cluster.log.commit(cluster.peers.leader().orElseThrow(), cluster.log.committed());

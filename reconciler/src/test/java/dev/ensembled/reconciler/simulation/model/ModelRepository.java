@@ -24,10 +24,10 @@ import java.util.function.Function;
 
 /** The files of the repository, at the level of valid, invalid and missing documents. */
 public final class ModelRepository {
-    /** In the file of the ensemble with servers. */
+    /** An ensemble that shares its file with the main ensemble. */
     static final EnsembleId SAME_FILE = new EnsembleId("streaming", "mirror");
 
-    /** In a file of its own, and removed with it. */
+    /** An ensemble that has its own file, and is deleted with it. */
     static final EnsembleId DELETED_WITH_FILE = new EnsembleId("search", "solr");
 
     public static final List<EnsembleId> IDS = List.of(ModelStore.ID, SAME_FILE, DELETED_WITH_FILE);
@@ -74,7 +74,7 @@ public final class ModelRepository {
         return FILE_CHANGES.contains(type);
     }
 
-    /** A valid document. */
+    /** Writes a valid document. */
     void write(EnsembleId id) {
         documents.put(id, Document.VALID);
         emptyFiles.remove(path(id));
@@ -124,7 +124,7 @@ public final class ModelRepository {
         return documents.get(id);
     }
 
-    /** Whether the repository leaves no doubt that this ensemble was removed on purpose. */
+    /** Whether the repository leaves no doubt that the ensemble was removed on purpose. */
     public boolean isRemovedBeyondDoubt(EnsembleId id) {
         return document(id) == Document.MISSING
                 && !emptyFiles.contains(path(id))

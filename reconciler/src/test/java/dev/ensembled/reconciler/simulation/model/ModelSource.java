@@ -19,9 +19,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The Git source on the model: a repository, and the stored ensembles that the real acceptance updates after each commit.
- * Besides the ensemble with servers, two others have only a spec: one in the same file, and one that is deleted with its
- * file.
+ * Models the Git source: a repository, and the stored ensembles that the real acceptance code updates after each
+ * commit. Besides the main ensemble, there are two without servers: one in the same file, and one that is deleted with
+ * its file.
  */
 public final class ModelSource {
     private static final Origin ORIGIN = new Origin("https://git.example/config, branch main", "simulation");
@@ -54,7 +54,7 @@ public final class ModelSource {
         }
     }
 
-    /** Commits the change of the event, and accepts the commit. */
+    /** Commits the event's change, and runs the acceptance. */
     public void commit(Event event) {
         commits++;
         if (ModelRepository.changesFilesOnly(event.type())) {

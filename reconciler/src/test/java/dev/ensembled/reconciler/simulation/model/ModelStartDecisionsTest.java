@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
-/** The decision table of a start, checked with the model of the start script. */
+/** Checks the model of the start script against the start decision table. */
 class ModelStartDecisionsTest {
     private static final Membership WITH = Membership.ofMajority(1, Set.of(1, 2, 3), Set.of());
     private static final Membership WITHOUT = Membership.ofMajority(2, Set.of(1, 2), Set.of());
@@ -51,17 +51,17 @@ class ModelStartDecisionsTest {
         return member;
     }
 
-    private static void provide(String disk, Disk on) {
-        on.content = switch (disk) {
+    private static void provide(String disk, Disk target) {
+        target.content = switch (disk) {
             case "blank", "learning" -> Content.NOTHING;
             case "foreign-server", "foreign-ensemble" -> Content.FOREIGN;
             case "unreadable" -> Content.CORRUPT;
             case "own", "removed" -> Content.DATA;
             default -> throw new IllegalArgumentException(disk);
         };
-        on.loadFailed = on.content == Content.CORRUPT;
-        on.joining = disk.equals("learning");
-        on.writeMembership(
+        target.loadFailed = target.content == Content.CORRUPT;
+        target.joining = disk.equals("learning");
+        target.writeMembership(
                 switch (disk) {
                     case "blank" -> Disk.NO_MEMBERS;
                     case "learning" -> EARLIER;

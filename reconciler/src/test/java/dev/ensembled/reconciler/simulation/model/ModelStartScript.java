@@ -13,7 +13,10 @@ final class ModelStartScript {
         this.cluster = cluster;
     }
 
-    /** The disk state for which the server does not start; empty if it starts. A pod uses its start permit once. */
+    /**
+     * Runs the script. Returns the disk state that prevents the start, or empty if the server starts. A pod uses its
+     * start permit only once.
+     */
     Optional<Instance.Disk> refuses(ModelMember member) {
         Disk disk = member.disk;
         if (member.hasUnusedPermit(StartPermit.JOIN)) {

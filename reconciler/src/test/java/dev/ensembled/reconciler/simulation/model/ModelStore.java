@@ -21,7 +21,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The store port on the model, with one ensemble, its pushed spec and the requests of people. */
+/** Implements {@link EnsembleStore} on the model, for one ensemble with its pushed spec and user requests. */
 public final class ModelStore implements EnsembleStore {
     public static final EnsembleId ID = new EnsembleId("streaming", "kafka");
     private final InMemoryState inMemory = new InMemoryState();
@@ -135,7 +135,7 @@ public final class ModelStore implements EnsembleStore {
         return before.password(template().password());
     }
 
-    /** Deletes the Secret; it is created again with a new password, and the former passwords are lost. */
+    /** Deletes the Secret. It is recreated with a new password, and the previous passwords are lost. */
     void deleteSecret() {
         pushedSpec = pushedSpec.password(template().password() + 1);
         lastGoodSpec = pushedSpec.spec(replacesVolumes);
@@ -143,16 +143,18 @@ public final class ModelStore implements EnsembleStore {
         oldestPassword = template().password();
     }
 
-    /** Whether the server accepts the password of ensembled: the current one or, after a rotation, the previous one. */
+    /**
+     * Whether the server accepts one of ensembled's passwords: the current one or, after a rotation, the previous one.
+     */
     public boolean acceptsPassword(ModelMember leader) {
         return leader.template.password() >= Math.max(oldestPassword, template().password() - 1);
     }
 
-    private PushedSpec changed(Event event, String word) {
+    private PushedSpec changed(Event event, String label) {
         RolloutControls controls = pushedSpec.controls();
         return switch (event.type()) {
-            case PUSH_CONFIG -> pushedSpec.config(word);
-            case PUSH_IMAGE -> pushedSpec.image("zookeeper:" + word);
+            case PUSH_CONFIG -> pushedSpec.config(label);
+            case PUSH_IMAGE -> pushedSpec.image("zookeeper:" + label);
             case PUSH_UNPULLABLE_IMAGE -> pushedSpec.image(ModelTemplate.UNPULLABLE_IMAGE);
             case PUSH_MISLABELED_IMAGE -> pushedSpec.image(ModelTemplate.MISLABELED_IMAGE);
             case PUSH_CONFIG_WITHOUT_PEERS -> pushedSpec.config(ModelTemplate.CONFIG_WITHOUT_PEERS);
@@ -187,7 +189,7 @@ public final class ModelStore implements EnsembleStore {
         return event.member() % 2 == 0 ? Approval.Leader : Approval.Always;
     }
 
-    /** Applies a request of a person. */
+    /** Applies a user's request. */
     public void request(Event event) {
         String current = Long.toString(generation);
         requests = switch (event.type()) {
@@ -208,7 +210,7 @@ public final class ModelStore implements EnsembleStore {
         };
     }
 
-    /** As the command does, which needs a backup and a sanity test in the status. */
+    /** Like the CLI command, requires a backup and a sanity test in the status. */
     private Requests askForRollback() {
         if (status.sanityTested() == null
                 || status.backup() == null
@@ -228,7 +230,7 @@ public final class ModelStore implements EnsembleStore {
                 .orElse(requests);
     }
 
-    /** When a person asked this resource for a rollback; empty if none did. */
+    /** When a user requested a rollback on this resource; empty if none did. */
     public Optional<Long> rollbackAskedAt() {
         return rollback.filter(request -> !rollbackIsLost)
                 .map(request -> request.made().toEpochMilli());

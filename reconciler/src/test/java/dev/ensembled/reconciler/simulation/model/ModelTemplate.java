@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 /**
  * A pod template, and how a pod that is created from it behaves.
  *
- * @param version of ZooKeeper, by the spec
- * @param password the number of the super user's password that the server has: 0 is the first
- * @param log where its server has the transaction log
+ * @param version the ZooKeeper version in the spec
+ * @param password the rotation number of the server's super user password, starting at 0
+ * @param log where the server keeps its transaction log
  */
 public record ModelTemplate(String version, String image, String config, String heap, int password, LogVolume log) {
     static final ModelTemplate NONE = new ModelTemplate("", "", "", "", 0, LogVolume.SHARED);
@@ -36,7 +36,7 @@ public record ModelTemplate(String version, String image, String config, String 
         return new ModelTemplate(version, image, config, heap, password, other);
     }
 
-    /** The template after an edit by another client. */
+    /** The template after an edit by a different client. */
     ModelTemplate edited() {
         return new ModelTemplate(version, "edited:1", config, heap, password, log);
     }
@@ -57,7 +57,7 @@ public record ModelTemplate(String version, String image, String config, String 
         return canStart() && canReachPeers() && keepsRunning();
     }
 
-    /** Whether the server accepts the sanity test; it serves and reports so in any case. */
+    /** Whether the server accepts the sanity test's client. It serves, and reports that it does, either way. */
     public boolean acceptsClients() {
         return !config.equals(CONFIG_REFUSING_CLIENTS);
     }

@@ -38,12 +38,12 @@ public final class ObservationBuilder {
                 desired.spec().budget().maxUnavailable(),
                 ToleratedDisruptions.of(desired, members, status, Instant.ofEpochMilli(cluster.now())));
         boolean lags = snapshot.lags(desired, bytes(desired));
-        ModelTemplate wanted = snapshot.templateFor(ModelTemplate.of(desired.spec()));
-        ModelTemplate released = snapshot.applied().orElse(wanted);
-        boolean holds = !released.equals(wanted);
-        Optional<Unreleased> unreleased = holds
+        ModelTemplate desiredTemplate = snapshot.templateFor(ModelTemplate.of(desired.spec()));
+        ModelTemplate released = snapshot.applied().orElse(desiredTemplate);
+        boolean isUnreleased = !released.equals(desiredTemplate);
+        Optional<Unreleased> unreleased = isUnreleased
                 ? Optional.of(Unreleased.of(
-                        wanted.aspects(), members, snapshot.objects(wanted, replicas, maxUnavailable, lags)))
+                        desiredTemplate.aspects(), members, snapshot.objects(desiredTemplate, replicas, maxUnavailable, lags)))
                 : Optional.empty();
         Optional<Revision> fallback = members.stream()
                 .flatMap(member -> member.instance().stream())
@@ -53,7 +53,7 @@ public final class ObservationBuilder {
                 .map(instance -> new Revision(instance.revision(), instance.aspects()))
                 .findFirst();
         return new Observed(
-                        snapshot.objects(released, replicas, maxUnavailable, lags && !holds),
+                        snapshot.objects(released, replicas, maxUnavailable, lags && !isUnreleased),
                         new Revisions(snapshot.target(), unreleased, fallback),
                         members,
                         snapshot.budgets(),
@@ -99,7 +99,9 @@ public final class ObservationBuilder {
         return members;
     }
 
-    /** As on Kubernetes, the node proves that it is alive at the time of the observation, whatever the pod's status says. */
+    /**
+     * As on Kubernetes, the node's liveness is checked at the time of the observation, whatever the pod's status says.
+     */
     private Instance.Builder withProblem(Instance instance, ModelMember member) {
         boolean unresponsive = instance.phase() == Instance.Phase.RUNNING
                 && !instance.ready()

@@ -39,7 +39,7 @@ public final class PodLifecycle {
         member.readySince = 0;
     }
 
-    /** Runs what kubelet and controller do with this pod now. */
+    /** Runs the actions of the kubelet and the controller that are due for this pod. */
     void runActions(ModelMember member) {
         if (member.phase == Phase.UNKNOWN && cluster.now() >= member.nodeDownUntil) {
             member.setPhase(Phase.RUNNING);
@@ -98,7 +98,7 @@ public final class PodLifecycle {
         cluster.api.changed();
     }
 
-    /** The controller has seen the newest StatefulSet, and retries whatever an error has kept it from. */
+    /** Runs once the controller has seen the newest StatefulSet, and retries anything that failed before. */
     void reconcilePods(int replicas) {
         for (ModelMember member : cluster.members) {
             if (member.id > replicas) {
@@ -168,7 +168,7 @@ public final class PodLifecycle {
         }
     }
 
-    /** The reported disk state no longer holds, except a corruption, which only the server itself can disprove. */
+    /** Clears the reported disk state, except for corruption, which only the server itself can disprove. */
     private static void clearReportedDisk(ModelMember member) {
         if (member.reportedDisk != Instance.Disk.CORRUPT) {
             member.reportedDisk = Instance.Disk.FINE;
@@ -205,11 +205,11 @@ public final class PodLifecycle {
     }
 
     /** Gives the pod a start permit, which names the pod with this UID. */
-    public void permit(ModelMember member, String uid, StartPermit how, Membership membership) {
+    public void permit(ModelMember member, String uid, StartPermit kind, Membership membership) {
         member.permitFor = uid;
-        member.permit = Optional.of(how);
+        member.permit = Optional.of(kind);
         member.backedUpPermit = member.permit;
-        member.permittedMembership = how == StartPermit.BOOTSTRAP ? membership : membership.with(member.id, false);
+        member.permittedMembership = kind == StartPermit.BOOTSTRAP ? membership : membership.with(member.id, false);
         member.bumpResourceVersion();
         if (member.mode == Mode.WAITING) {
             member.serverActionAt = cluster.now() + 200;
@@ -223,7 +223,7 @@ public final class PodLifecycle {
         cluster.api.changed();
     }
 
-    /** Replaces the pod by a copy from a backup: it has the same template and annotations, and a new UID. */
+    /** Replaces the pod with a copy from a backup, which has the same template and annotations but a new UID. */
     void restore(ModelMember member) {
         stopServer(member);
         member.frozenUntil = Math.min(member.frozenUntil, cluster.now());
@@ -232,7 +232,7 @@ public final class PodLifecycle {
         cluster.api.changed();
     }
 
-    /** The process ends; the kubelet starts it again after the back-off. */
+    /** Kills the process. The kubelet restarts it after the back-off. */
     void crash(ModelMember member, long backOff) {
         if (member.phase != Phase.RUNNING || !member.exists) {
             return;
@@ -244,7 +244,7 @@ public final class PodLifecycle {
         cluster.api.changed();
     }
 
-    /** A drain evicts the pod as soon as the budgets allow it. */
+    /** A drain evicts the pod as soon as the PDBs allow it. */
     private void drain(ModelMember member) {
         if (member.exists
                 && member.phase == Phase.RUNNING
@@ -256,7 +256,7 @@ public final class PodLifecycle {
         }
     }
 
-    /** Terminates the pod: the server stops and the pod is deleted, with delays, and not while its node is down. */
+    /** Terminates the pod. The server stops and the pod is deleted after delays, but not while its node is down. */
     public void terminate(ModelMember member) {
         if (!member.exists || member.phase == Phase.TERMINATING) {
             return;

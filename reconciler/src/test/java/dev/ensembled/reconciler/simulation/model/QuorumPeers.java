@@ -35,7 +35,7 @@ public final class QuorumPeers {
         return elections;
     }
 
-    /** The time after the first election in which the daemon may not have observed the bootstrap yet. */
+    /** Whether the first election is so recent that the daemon may not have observed the bootstrap yet. */
     boolean bootstrapping() {
         return firstLedAt != ModelMember.NEVER && cluster.now() < firstLedAt + UNSEEN_MS;
     }
@@ -145,7 +145,10 @@ public final class QuorumPeers {
         return true;
     }
 
-    /** The first leader after a bootstrap or a restore gives the membership its version, which is a reconfiguration (ZOOKEEPER-4708). */
+    /**
+     * Arms ZOOKEEPER-4708 for the first leader after a bootstrap or a restore. That leader versions the membership,
+     * which is a reconfiguration.
+     */
     void armNonCommittingFirstLeader() {
         firstLeaderCommitsNothing = true;
     }
@@ -171,7 +174,9 @@ public final class QuorumPeers {
         cluster.trace("member " + member.id + " leads");
     }
 
-    /** With some seeds, one follower leaves such a leader and starts an election, in which its peers do not take part. */
+    /**
+     * With some seeds, one follower leaves a non-committing leader and starts an election that its peers do not join.
+     */
     void disconnectOneFollower() {
         if (cluster.delay("leave", leader.orElseThrow(), 0, 3) > 0) {
             return;

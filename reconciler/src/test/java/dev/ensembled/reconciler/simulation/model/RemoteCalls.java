@@ -48,10 +48,13 @@ public final class RemoteCalls {
         }
     }
 
-    /** Kills the daemon after so many beginnings and ends of calls, and runs this then. */
-    public void killAt(int boundary, Runnable then) {
+    /**
+     * Kills the daemon at the given call boundary, and then runs the action. The start and the end of a call each count
+     * as one.
+     */
+    public void killAt(int boundary, Runnable action) {
         boundariesLeft = boundary;
-        atBoundary = then;
+        atBoundary = action;
     }
 
     private void passBoundary() {

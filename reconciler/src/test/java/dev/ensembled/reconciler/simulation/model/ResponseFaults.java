@@ -4,7 +4,7 @@ import dev.ensembled.reconciler.observed.Server;
 import dev.ensembled.reconciler.observed.Server.Role;
 import java.util.Optional;
 
-/** Wrong responses of a server that serves. Times are in ms. */
+/** Incorrect responses from a server that is serving. Times are in ms. */
 public final class ResponseFaults {
     private static final long UNTIL_RESTART = ModelMember.NEVER;
 
@@ -28,12 +28,12 @@ public final class ResponseFaults {
         contradictsUntil = until;
     }
 
-    /** The server reports another role than it has. */
+    /** The server reports the wrong role. */
     void reportStaleRole(long until) {
         staleUntil = until;
     }
 
-    /** Server and probe report that it does not serve until the process ends; only the other members show the contrary. */
+    /** The server and its probe report "not serving" until the process exits. Only the other members show otherwise. */
     void reportNotServingUntilRestart() {
         reportNotServing(UNTIL_RESTART);
         failProbe(UNTIL_RESTART);
@@ -43,7 +43,7 @@ public final class ResponseFaults {
         return notServingUntil == UNTIL_RESTART;
     }
 
-    /** The process has ended. */
+    /** Clears all faults when the process exits. */
     void end() {
         notServingUntil = 0;
         probeFailsUntil = 0;
@@ -51,7 +51,7 @@ public final class ResponseFaults {
         staleUntil = 0;
     }
 
-    /** The wrong report in place of serving; empty if the server reports that it serves. */
+    /** The incorrect report, if any; empty if the server correctly reports that it serves. */
     Optional<Server> misreport(long now) {
         if (now < contradictsUntil) {
             return Optional.of(new Server.Unknown("contradictory responses"));
@@ -63,11 +63,11 @@ public final class ResponseFaults {
         return now < probeFailsUntil;
     }
 
-    Role role(Role has, long now) {
+    Role role(Role actual, long now) {
         if (now >= staleUntil) {
-            return has;
+            return actual;
         }
-        return has == Role.LEADER ? Role.FOLLOWER : Role.LEADER;
+        return actual == Role.LEADER ? Role.FOLLOWER : Role.LEADER;
     }
 
     /** When the next of these faults ends. */

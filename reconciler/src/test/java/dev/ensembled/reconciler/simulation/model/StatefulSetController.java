@@ -16,7 +16,7 @@ public final class StatefulSetController {
         this.cluster = cluster;
     }
 
-    /** Whether the controller gets as far as this member, and can create its pod. */
+    /** Whether the controller reaches this member's ordinal, and can create its pod. */
     boolean canCreate(ModelMember member) {
         return !failsBefore(Integer.highestOneBit(member.id)) && isAdmitted(member);
     }

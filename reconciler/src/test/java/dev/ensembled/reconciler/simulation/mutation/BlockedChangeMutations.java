@@ -17,7 +17,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Mutations by which a change that is blocked holds up repairs, or reaches a pod: rules 13 and 14. */
+/** Mutations that let a blocked change hold up repairs or reach a pod: rules 13 and 14. */
 final class BlockedChangeMutations {
     private BlockedChangeMutations() {}
 

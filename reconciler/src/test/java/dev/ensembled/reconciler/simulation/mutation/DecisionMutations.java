@@ -17,7 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/** Mutations of the plan, the sanity test, and decisions that a rule makes instead of waiting. */
+/** Mutations of the plan, of the sanity test, and of the rules that act instead of waiting. */
 final class DecisionMutations {
     private DecisionMutations() {}
 
@@ -82,11 +82,11 @@ final class DecisionMutations {
     }
 
     private static Decision withShrinkingVolumes(Desired desired, Observed observed, Instant now) {
-        long wanted = Long.parseLong(desired.spec().storage().size().replace("Gi", "")) * Disk.GIB;
+        long desiredBytes = Long.parseLong(desired.spec().storage().size().replace("Gi", "")) * Disk.GIB;
         return observed.volumes().stream()
-                .filter(volume -> volume.capacityBytes() > wanted)
+                .filter(volume -> volume.capacityBytes() > desiredBytes)
                 .findFirst()
-                .<Decision>map(volume -> new Decision.Act(new EnsembleStep.Expand(volume, wanted), "the size differs"))
+                .<Decision>map(volume -> new Decision.Act(new EnsembleStep.Expand(volume, desiredBytes), "the size differs"))
                 .orElseGet(() -> Rollout.next(desired, observed, now));
     }
 

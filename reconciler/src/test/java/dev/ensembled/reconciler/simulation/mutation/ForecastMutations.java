@@ -7,7 +7,7 @@ import dev.ensembled.reconciler.observed.Server.Role;
 import dev.ensembled.reconciler.observed.Server.Serving;
 import java.util.List;
 
-/** Mutations of the model with which the forecast runs the rollout forward. */
+/** Mutations of the forecast's model of step effects. */
 final class ForecastMutations {
     private ForecastMutations() {}
 

@@ -22,13 +22,13 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * A change of the code under test that switches off one rule. The simulation must fail with each mutation.
+ * A change to the code under test that disables one rule. The simulation must fail with each mutation.
  *
- * @param name the rule that is switched off
- * @param decider decides in place of the rollout
- * @param acceptor decides in place of the acceptance
- * @param cachedOnly whether each observation is read from the caches
- * @param forecaster makes the forecast of a push in place of the model of steps
+ * @param name the rule that is disabled
+ * @param decider replaces the rollout's decision
+ * @param acceptor replaces the acceptance of commits
+ * @param cachedOnly whether every observation is read from the caches
+ * @param forecaster replaces the forecast of a push
  */
 public record Mutation(String name, Decider decider, Acceptor acceptor, boolean cachedOnly, Forecaster forecaster) {
     public static final Mutation NONE = ofDecision("none", Rollout::next);
@@ -50,13 +50,13 @@ public record Mutation(String name, Decider decider, Acceptor acceptor, boolean 
         return new Mutation(name, decider, Acceptance::decide, false, Forecast::of);
     }
 
-    /** The rollout decides on another observation. */
+    /** Returns a mutation that alters the observation before the rollout decides. */
     public static Mutation ofObservation(String name, BiFunction<Desired, Observed, Observed> change) {
         return ofDecision(
                 name, (desired, observed, now) -> Rollout.next(desired, change.apply(desired, observed), now));
     }
 
-    /** Another step is taken in place of the decided one. */
+    /** Returns a mutation that replaces the chosen step. */
     static Mutation ofStep(String name, BiFunction<Observed, Step, Step> change) {
         return ofDecision(name, (desired, observed, now) -> {
             Decision decision = Rollout.next(desired, observed, now);
@@ -70,7 +70,7 @@ public record Mutation(String name, Decider decider, Acceptor acceptor, boolean 
         return new Mutation(name, Rollout::next, acceptor, false, Forecast::of);
     }
 
-    /** The forecast observes something else after each step. */
+    /** Returns a mutation that alters the forecast's observation after each step. */
     static Mutation ofForecast(String name, UnaryOperator<Observed> change) {
         return new Mutation(
                 name,

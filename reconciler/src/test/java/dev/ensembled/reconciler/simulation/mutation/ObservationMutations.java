@@ -15,7 +15,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** Mutations by which the rollout ignores a part of the observation. */
+/** Mutations that make the rollout ignore part of the observation. */
 final class ObservationMutations {
     private ObservationMutations() {}
 
@@ -49,7 +49,7 @@ final class ObservationMutations {
                         (desired, observed) -> MutatedRollout.withoutVolumeFailures(observed)));
     }
 
-    /** Only replacements are decided on the changed observation. */
+    /** Returns a mutation whose altered observation affects only the decision to replace a pod. */
     private static Mutation replacingOn(String name, UnaryOperator<Observed> change) {
         return Mutation.ofDecision(name, (desired, observed, now) -> {
             Decision decision = Rollout.next(desired, change.apply(observed), now);

@@ -58,15 +58,15 @@ final class SourceMutations {
             Commit commit, ParsedCommit parsed, Collection<StoredEnsemble> stored, Leftovers leftovers) {
         AcceptanceResult decided = Acceptance.decide(commit, parsed, stored, leftovers);
         List<StoredEnsemble> confirmed = stored.stream()
-                .map(one -> decided.changes().stream()
+                .map(ensemble -> decided.changes().stream()
                         .filter(change -> change instanceof Change.AwaitRemoval
-                                && change.id().equals(one.id()))
+                                && change.id().equals(ensemble.id()))
                         .findFirst()
-                        .map(change -> one.with(one.requests()
+                        .map(change -> ensemble.with(ensemble.requests()
                                 .with(
                                         Requests.CONFIRM_REMOVAL,
                                         change.source().removal().commit())))
-                        .orElse(one))
+                        .orElse(ensemble))
                 .toList();
         return Acceptance.decide(commit, parsed, confirmed, leftovers);
     }
@@ -82,7 +82,7 @@ final class SourceMutations {
 
     private static boolean isDeletable(Change change, Collection<StoredEnsemble> stored) {
         return stored.stream()
-                .anyMatch(one -> one.id().equals(change.id()) && one.spec().deletionPolicy() == DeletionPolicy.Delete);
+                .anyMatch(ensemble -> ensemble.id().equals(change.id()) && ensemble.spec().deletionPolicy() == DeletionPolicy.Delete);
     }
 
     private static ParsedCommit withoutInvalidDocuments(ParsedCommit parsed) {

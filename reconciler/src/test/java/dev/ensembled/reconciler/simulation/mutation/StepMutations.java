@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Mutations by which the daemon takes another step than the decided one. */
+/** Mutations that make the daemon take a different step than the one it chose. */
 final class StepMutations {
     private StepMutations() {}
 
@@ -93,7 +93,7 @@ final class StepMutations {
                 : step;
     }
 
-    /** An older backup passes for the fresh one. */
+    /** Treats an older backup as the fresh one that a rollback requires. */
     private static Step restoreInPlaceOfBackup(Observed observed, Step step) {
         if (step instanceof DataStep.BackUp backup && backup.rollback().isPresent()) {
             RollbackStatus rollback = observed.status().memory().rollback();

@@ -9,7 +9,7 @@ import dev.ensembled.reconciler.rollout.decision.StepKind;
 import java.time.Instant;
 import java.util.List;
 
-/** Mutations by which all servers start on an untested pod template after a stop: rule 18. */
+/** Mutations that let all servers start on an untested pod template after a stop: rule 18. */
 final class StopMutations {
     private StopMutations() {}
 

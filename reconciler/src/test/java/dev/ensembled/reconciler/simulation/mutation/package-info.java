@@ -1,2 +1,2 @@
-/** Mutations: each switches off one rule of the code under test, which the oracle must detect. */
+/** Mutations. Each disables one rule of the code under test, and the oracle must detect it. */
 package dev.ensembled.reconciler.simulation.mutation;
