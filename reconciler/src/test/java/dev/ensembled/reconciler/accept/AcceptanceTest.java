@@ -60,7 +60,7 @@ class AcceptanceTest {
     }
 
     @Test
-    void ensembleThatAPushDoesNotConcernIsNotWritten() {
+    void unrelatedPushWritesNothing() {
         defines("kafka", spec(3), "kafka.yaml");
         stores("kafka", spec(3), synced("kafka.yaml"));
 
@@ -79,7 +79,7 @@ class AcceptanceTest {
     }
 
     @Test
-    void settingWithoutWhichServersDeleteDataIsNotRemovedByTheWay() {
+    void droppingASettingThatTheDataNeedsHoldsTheEnsemble() {
         stores("kafka", config(Map.of("extendedTypesEnabled", "true")), synced("kafka.yaml"));
         defines("kafka", config(Map.of()), "kafka.yaml");
 
@@ -108,7 +108,7 @@ class AcceptanceTest {
     }
 
     @Test
-    void anEditedResourceIsPutBack() {
+    void editedResourceIsRestored() {
         defines("kafka", spec(3), "kafka.yaml");
         stored.add(StoredEnsemble.first(id("kafka"), spec(5), Optional.of(synced("kafka.yaml")))
                 .asEdited());
@@ -148,7 +148,7 @@ class AcceptanceTest {
     }
 
     @Test
-    void aStoredEnsembleIsHeldWhenItsFileCannotBeParsedAtAll() {
+    void storedEnsembleIsHeldWhenItsFileCannotBeParsed() {
         stores("kafka", deleted(), synced("kafka.yaml"));
         defines("other", spec(1), "other.yaml");
         violates("kafka.yaml", 3, "", "is no YAML");
@@ -163,7 +163,7 @@ class AcceptanceTest {
     }
 
     @Test
-    void aMoveIntoAnInvalidDocumentIsHeldWithItsViolations() {
+    void moveIntoAnInvalidDocumentIsHeldWithItsErrors() {
         stores("kafka", deleted(), synced("kafka.yaml"));
         violates("new.yaml", 1, "", "unknown field");
         invalid.add(id("kafka"));
@@ -175,7 +175,7 @@ class AcceptanceTest {
     }
 
     @Test
-    void repeatedHoldForTheSameReasonIsNoChange() {
+    void repeatedHoldForTheSameReasonWritesNothing() {
         stores("kafka", spec(3), synced("kafka.yaml"));
         violates("kafka.yaml", 3, "", "is no YAML");
         SourceStatus held = decide().get(0).source();
@@ -186,7 +186,7 @@ class AcceptanceTest {
     }
 
     @Test
-    void aLongListOfViolationsIsCutInTheMessage() {
+    void longErrorListIsTruncatedInTheMessage() {
         stores("kafka", spec(3), synced("kafka.yaml"));
         for (int line = 1; line <= 9; line++) {
             violates("kafka.yaml", line, "", "wrong");
@@ -238,7 +238,7 @@ class AcceptanceTest {
     }
 
     @Test
-    void anEmptyRepositoryRemovesNothing() {
+    void emptyRepositoryRemovesNothing() {
         stores("kafka", deleted(), synced("kafka.yaml"));
         stores("solr", spec(3), synced("solr.yaml"));
 
@@ -267,7 +267,7 @@ class AcceptanceTest {
     }
 
     @Test
-    void aFileBehindASubmoduleIsHeldAndNotRemoved() {
+    void fileInASubmoduleIsHeldAndNotRemoved() {
         stores("kafka", deleted(), synced("teams/a/kafka.yaml"));
         defines("solr", spec(3), "solr.yaml");
         unread.add("teams/a");
@@ -279,7 +279,7 @@ class AcceptanceTest {
     }
 
     @Test
-    void aSubmoduleOfASimilarNameHidesNothing() {
+    void submoduleWithASimilarNameHidesNothing() {
         stores("kafka", deleted(), synced("teams/ab/kafka.yaml"));
         defines("solr", spec(3), "solr.yaml");
         unread.add("teams/a");
@@ -341,7 +341,7 @@ class AcceptanceTest {
     }
 
     @Test
-    void aFileThatWasEmptiedLeavesAnOrphan() {
+    void emptiedFileLeavesAnOrphan() {
         stores("kafka", deleted(), synced("kafka.yaml"));
         defines("other", spec(3), "other.yaml");
         files.put("kafka.yaml", false);
@@ -371,7 +371,7 @@ class AcceptanceTest {
             assertThat(violation.file()).isEqualTo("all.yaml");
             assertThat(violation.message()).contains("ns/kafka", "ns/kafka2", "are immutable");
         });
-        // Nor if the ensemble is held already, or the commit has another violation
+        // Nothing changes either if the ensemble is already held, or the commit has an unrelated error.
         stored.set(
                 0,
                 StoredEnsemble.first(
@@ -381,7 +381,7 @@ class AcceptanceTest {
     }
 
     @Test
-    void droppedNamespaceIsNoRemovalEvenInANewFile() {
+    void droppingTheNamespaceRemovesNothingEvenInANewFile() {
         stores("kafka", deleted(), synced("kafka.yaml"));
         defines(new EnsembleId("default", "kafka"), deleted(), "moved.yaml");
 
@@ -389,7 +389,7 @@ class AcceptanceTest {
     }
 
     @Test
-    void otherDefaultNamespaceReplacesNoEnsemble() {
+    void changedDefaultNamespaceReplacesNoEnsemble() {
         EnsembleId other = new EnsembleId("default", "kafka");
         stores("kafka", spec(3), synced("kafka.yaml"));
         defines(other, spec(3), "kafka.yaml");
@@ -408,13 +408,13 @@ class AcceptanceTest {
                 .extracting(Violation::message)
                 .asString()
                 .contains("the default one is default", "To keep ns/kafka, set metadata.namespace to ns");
-        // What was replaced already stays as it is
+        // An ensemble that was already replaced is left as it is.
         stored.add(StoredEnsemble.first(other, spec(3), Optional.of(synced("kafka.yaml"))));
         assertThat(decide()).singleElement().isInstanceOf(Orphan.class);
     }
 
     @Test
-    void remainderInAnotherFileHoldsTheEnsembleInsteadOfRemovingIt() {
+    void leftoverInAnotherFileHoldsTheEnsembleInsteadOfRemovingIt() {
         stores("kafka", deleted(), synced("kafka.yaml"));
         stores("gone", deleted(), synced("gone.yaml"));
         defines("solr", spec(3), "solr.yaml");
@@ -424,7 +424,7 @@ class AcceptanceTest {
         assertThat(of("kafka").source().message()).contains("kafka.yaml.bak:2:1: speaks of it");
         assertThat(of("gone")).isInstanceOf(AwaitRemoval.class);
         assertThat(decided().violations()).containsExactlyElementsOf(leftovers.values());
-        // Once it is held, the removal of another one is a removal of one
+        // Once it is held, removing the other ensemble counts as a single removal.
         stored.set(
                 0,
                 StoredEnsemble.first(
@@ -444,7 +444,7 @@ class AcceptanceTest {
         assertThat(of("kafka")).isInstanceOf(Orphan.class);
         assertThat(of("kafka").source().message()).contains(HERE.source(), ELSEWHERE.source(), "To keep it");
         assertThat(of("kafka").source().origin()).isEqualTo(HERE.source());
-        // And it stays orphaned
+        // It stays orphaned afterwards.
         stored.set(
                 0,
                 StoredEnsemble.first(
@@ -508,7 +508,7 @@ class AcceptanceTest {
     }
 
     @Test
-    void theSameSourceUnderAnotherNameOfTheDaemonWritesNothing() {
+    void renamedInstallationWithTheSameSourceWritesNothing() {
         stores("kafka", spec(3), synced("kafka.yaml"));
         defines("kafka", spec(3), "kafka.yaml");
         origin = new Origin(HERE.source(), "there");
@@ -517,7 +517,7 @@ class AcceptanceTest {
     }
 
     @Test
-    void ensembleOfAnOlderVersionStaysUntilItsSourceIsRecorded() {
+    void ensembleFromAnOlderVersionIsKeptUntilItsSourceIsRecorded() {
         SourceStatus older = new SourceStatus(OLD, "kafka.yaml", "Synced", null);
         stores("kafka", deleted(), older);
         defines("solr", spec(3), "solr.yaml");
@@ -552,7 +552,7 @@ class AcceptanceTest {
     }
 
     @Test
-    void removalWaitsAlsoIfOnlyTheOtherOneWasStored() {
+    void removalWaitsEvenIfOnlyTheOtherRemovalWasStored() {
         SourceStatus waiting = synced("kafka.yaml").with("RemovalPending", "why", new PendingRemoval(HEAD, 2, true));
         stores("kafka", deleted(), waiting);
         stores("pinot", deleted(), synced("pinot.yaml"));
@@ -573,7 +573,7 @@ class AcceptanceTest {
     }
 
     @Test
-    void removalIsDecidedOnceAlsoIfTheDeletionFailed() {
+    void failedDeletionNeedsNoNewConfirmation() {
         stores("kafka", deleted(), synced("kafka.yaml"));
         defines("solr", spec(3), "solr.yaml");
         SourceStatus decided = of("kafka").source();
@@ -616,7 +616,7 @@ class AcceptanceTest {
     }
 
     @Test
-    void waitingRemovalIsWrittenOnceAndEndsWithTheFile() {
+    void pendingRemovalIsWrittenOnceAndClearedWhenTheFileReturns() {
         stores("kafka", deleted(), synced("kafka.yaml"));
         stores("pinot", deleted(), synced("pinot.yaml"));
         SourceStatus kafka = of("kafka").source();

@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What a commit changes if the installation follows other sources, too. */
+/** What a commit changes when the installation follows several sources. */
 class OtherSourcesTest {
     private static final String MAIN = "https://git/main?ref=main";
     private static final String TEAM = "https://git/team?ref=main";
@@ -114,7 +114,7 @@ class OtherSourcesTest {
     }
 
     @Test
-    void refusedDocumentDoesNotCompete() {
+    void rejectedDocumentDoesNotCompete() {
         defines("kafka", 3, "Orphan");
         teamDefines(KAFKA, false);
 
@@ -148,7 +148,7 @@ class OtherSourcesTest {
     }
 
     @Test
-    void sourceWithAnotherUrlRemovesNothing() {
+    void sourceWithANewUrlRemovesNothing() {
         Origin moved = new Origin("https://git/new?ref=main", "here", "team", Map.of("default", MAIN));
         stores(KAFKA, "Delete", synced(OF_TEAM, "kafka.yaml"));
         defines("solr", 3, "Orphan");
@@ -160,7 +160,7 @@ class OtherSourcesTest {
     }
 
     @Test
-    void exchangedUrlsExchangeTheOwners() {
+    void swappedUrlsSwapTheOwners() {
         Origin main = new Origin(TEAM, "here", "default", Map.of("team", MAIN));
         Origin team = new Origin(MAIN, "here", "team", Map.of("default", TEAM));
         stores(KAFKA, "Delete", synced(OF_MAIN, "kafka.yaml"));
@@ -171,7 +171,7 @@ class OtherSourcesTest {
     }
 
     @Test
-    void ensembleOfARemovedSourceIsHeldAlikeByAll() {
+    void allSourcesHoldARemovedSourcesEnsembleIdentically() {
         Origin removed = new Origin("https://git/old?ref=main", "here", "old", Map.of());
         stores(KAFKA, "Delete", synced(removed, "kafka.yaml"));
         defines("solr", 3, "Orphan");
@@ -205,9 +205,9 @@ class OtherSourcesTest {
         assertThat(of(KAFKA, renamed)).isInstanceOf(Remove.class);
     }
 
-    /** As after a restart of the daemon. */
+    /** Other sources may not have been read yet after a daemon restart. */
     @Test
-    void aRemovalStillWaitsForItsConfirmationWhenAllSourcesHaveBeenRead() {
+    void removalStillNeedsConfirmationAfterAllSourcesAreRead() {
         stores(KAFKA, "Delete", synced(OF_MAIN, "kafka.yaml").with("RemovalPending", "confirm it"));
         defines("solr", 3, "Orphan");
         context = SourceContext.NONE;
@@ -228,7 +228,7 @@ class OtherSourcesTest {
     }
 
     @Test
-    void ensembleOutsideOfTheNamespacesIsNotRemoved() {
+    void ensembleOutsideTheAllowedNamespacesIsNotRemoved() {
         stores(KAFKA, "Delete", synced(OF_TEAM, "kafka.yaml"));
         defines("solr", 3, "Orphan");
         context = new SourceContext(Set.of("other"), Map.of(), BOTH);

@@ -56,7 +56,7 @@ class CommitPlanTest {
     }
 
     @Test
-    void exitCodesAreThoseOfTerraformAndThreeForARefusal() {
+    void exitCodesFollowTerraformWithThreeForARejection() {
         EnsemblePlan kept = EnsemblePlan.without(ID, "kafka.yaml", Action.KEEP, null);
         EnsemblePlan refused = EnsemblePlan.without(ID, "kafka.yaml", Action.REFUSE, "storage shrinks");
 
@@ -74,7 +74,7 @@ class CommitPlanTest {
     }
 
     @Test
-    void documentIsTheSameAfterJson() throws Exception {
+    void planRoundTripsThroughJson() throws Exception {
         CommitPlan plan = CommitPlan.of(
                 List.of(VIOLATION),
                 List.of(
@@ -94,7 +94,7 @@ class CommitPlanTest {
     }
 
     @Test
-    void expectedDurationIsUnknownIfThatOfOneRestartIs() {
+    void totalDurationIsUnknownIfAnyRestartHasNoEstimate() {
         EnsemblePlan known =
                 update(List.of(restart(1, 1, "follower", 20L), restart(2, 2, "leader", 30L)), null, List.of());
         EnsemblePlan unknown =

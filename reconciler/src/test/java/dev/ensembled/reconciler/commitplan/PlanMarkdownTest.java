@@ -16,7 +16,7 @@ class PlanMarkdownTest {
     private static final EnsembleId SOLR = new EnsembleId("search", "solr");
 
     @Test
-    void planIsWrittenAsInTheGoldenFile() {
+    void planMatchesTheGoldenFile() {
         CommitPlan plan = CommitPlan.of(
                 List.of(),
                 List.of(
@@ -77,7 +77,7 @@ class PlanMarkdownTest {
     }
 
     @Test
-    void textsFromOutsideFormNoMarkup() {
+    void untrustedTextIsEscaped() {
         String hostile = "a`b``c|d\n<img src=x onerror=alert(1)> @everyone [x](http://evil) **b**";
         CommitPlan plan = CommitPlan.of(
                 List.of(new Violation(hostile, 1, 1, "", hostile)),
@@ -105,7 +105,7 @@ class PlanMarkdownTest {
     }
 
     @Test
-    void longPlanIsCutBetweenParagraphsBelowTheLimitOfForges() {
+    void longPlanIsTruncatedAtAParagraphBelowTheCommentLimit() {
         List<EnsemblePlan> many = Collections.nCopies(
                 800,
                 EnsemblePlan.without(

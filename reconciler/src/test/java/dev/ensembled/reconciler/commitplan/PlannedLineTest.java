@@ -51,7 +51,7 @@ class PlannedLineTest {
     }
 
     @Test
-    void longChangesAreCut() {
+    void longChangesAreTruncated() {
         List<SpecChange> many = IntStream.range(0, 8)
                 .mapToObj(i -> new SpecChange("config.a" + i, Optional.empty(), Optional.of("x".repeat(200))))
                 .toList();

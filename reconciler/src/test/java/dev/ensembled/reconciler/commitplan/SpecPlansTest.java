@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Moves, renames and removals, as the plan of a commit explains them. */
+/** How a commit's plan explains moves, renames and removals. */
 class SpecPlansTest {
     private static final Origin ORIGIN = new Origin("https://git/config?ref=main", "here");
     private static final EnsembleId KAFKA = new EnsembleId("prod", "kafka");
@@ -74,7 +74,7 @@ class SpecPlansTest {
         ", 8388608,",
         "500000, ,"
     })
-    void loweringARaisedMaxBufferIsWarnedOf(String before, String after, String warned) {
+    void warnsAboutLoweringARaisedMaxBuffer(String before, String after, String warned) {
         stores(KAFKA, withMaxBuffer(before), "kafka.yaml");
         defines(KAFKA, withMaxBuffer(after), "kafka.yaml");
 
@@ -86,7 +86,7 @@ class SpecPlansTest {
         }
     }
 
-    /** Each side is a version, then the settings that are false. */
+    /** Each spec is given as a version, followed by the settings that are false. */
     @ParameterizedTest
     @CsvSource({
         "3.9.5, 3.9.5 digest, true",
@@ -97,7 +97,7 @@ class SpecPlansTest {
         "3.8.6, 3.8.6 digest, false",
         "3.8.6 digest, 3.9.5 digest, false"
     })
-    void changeAfterWhichServersCannotReadTheirSnapshotsIsWarnedOf(String before, String after, boolean warns) {
+    void warnsAboutAChangeThatMakesSnapshotsUnreadable(String before, String after, boolean warns) {
         stores(KAFKA, disabling(before), "kafka.yaml");
         defines(KAFKA, disabling(after), "kafka.yaml");
 

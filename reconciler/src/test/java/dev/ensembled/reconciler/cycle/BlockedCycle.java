@@ -7,7 +7,10 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.RolloutStatus;
 import java.util.Optional;
 
-/** The status after one cycle that something other than the rollout has held: the store, the platform or a server. */
+/**
+ * Produces the status after a cycle that was blocked by the store, the platform or a server, rather than by the
+ * rollout.
+ */
 public final class BlockedCycle {
     private final FakePlatform world = new FakePlatform();
 
@@ -22,7 +25,7 @@ public final class BlockedCycle {
         return cycle.run().rollout();
     }
 
-    /** The sanity test fails through the server that writes. */
+    /** The sanity test fails at the writing server. */
     public static RolloutStatus sanityTestFailed(Scene scene, String reason) {
         BlockedCycle cycle = new BlockedCycle(scene);
         cycle.world.outcome = new Outcome.SanityTestFailed(Outcome.Half.WRITER, true, reason);
@@ -36,7 +39,7 @@ public final class BlockedCycle {
         return cycle.run().rollout();
     }
 
-    /** The platform cannot run servers of this spec. */
+    /** The platform rejects the spec. */
     public static RolloutStatus refused(Scene scene, String reason) {
         BlockedCycle cycle = new BlockedCycle(scene);
         cycle.world.refusedByPlatform = Optional.of(reason);

@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A test double for all ports of the cycle: returns scenes, and records what the cycle does, in order. */
+/** A fake for all ports of the cycle. It returns scenes, and records the cycle's calls in order. */
 final class FakePlatform implements EnsembleStore, Platform, SanityTest {
     private final InMemoryState inMemory = new InMemoryState();
     final List<String> log = new ArrayList<>();

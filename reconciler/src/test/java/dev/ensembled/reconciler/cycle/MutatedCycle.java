@@ -6,11 +6,11 @@ import dev.ensembled.reconciler.rollout.decision.Decision;
 import java.time.Clock;
 import java.time.Instant;
 
-/** A reconcile cycle that decides by a mutation of the rollout. */
+/** A reconcile cycle that uses a mutated rollout. */
 public final class MutatedCycle {
     private MutatedCycle() {}
 
-    /** Decides in place of the rollout. */
+    /** Replaces the rollout's decision. */
     @FunctionalInterface
     public interface Decider {
         Decision next(Desired desired, Observed observed, Instant now);

@@ -79,7 +79,7 @@ class ReconcileCycleTest {
         assertThat(run().outcome()).contains(new Outcome.Applied());
     }
 
-    /** Member 1 leads in this epoch, as it did before. */
+    /** Returns a scene in which member 1 is still the leader, in the given epoch. */
     private static Scene inEpoch(long epoch) {
         Scene scene = Scene.of(3).neverTested();
         List.of(1, 2, 3).forEach(id -> scene.member(id).zxid(epoch << 32));
@@ -101,7 +101,7 @@ class ReconcileCycleTest {
     }
 
     @Test
-    void electionRepeatsTheSanityTestOnceAndIsNoRollout() {
+    void electionRepeatsTheSanityTestOnceWithoutARollout() {
         givenATestedEnsemble(inEpoch(7));
         Result before = run();
         later(Duration.ofMinutes(1));
@@ -137,7 +137,7 @@ class ReconcileCycleTest {
     }
 
     @Test
-    void proofOfAnOlderDaemonIsRenewedWhileTheEnsembleStaysReady() {
+    void sanityTestOfAnOlderDaemonIsRepeatedWhileTheEnsembleStaysReady() {
         givenATestedEnsemble(inEpoch(7));
         EnsembleStatus current = world.status;
         world.status = current.withSanityTested(current.sanityTested().replace("@7", ""));
@@ -176,7 +176,7 @@ class ReconcileCycleTest {
     }
 
     @Test
-    void replicaThatFollowsDecidesTheSameAndChangesNothing() {
+    void standbyReplicaDecidesTheSameAndChangesNothing() {
         givenASettledEnsemble();
         EnsembleStatus reported = world.status;
         world.cached = Scene.of(3).wanting("new").member(2).zxid(0x1000).scene();
@@ -191,7 +191,7 @@ class ReconcileCycleTest {
     }
 
     @Test
-    void replicaThatFollowsShowsAnEnsembleWithoutAStatus() {
+    void standbyReplicaShowsAnEnsembleWithoutAStatus() {
         world.showing(Scene.of(3));
 
         Result result = cycle.follow(Scene.ID).orElseThrow();
@@ -201,7 +201,7 @@ class ReconcileCycleTest {
     }
 
     @Test
-    void aSettledEnsembleCausesNoWrites() {
+    void settledEnsembleCausesNoWrites() {
         givenASettledEnsemble();
 
         assertThat(run().decision()).isEqualTo(new Decision.Done());
@@ -210,7 +210,7 @@ class ReconcileCycleTest {
     }
 
     @Test
-    void aSettledEnsembleCausesNoWritesInAnotherDaemonEither() {
+    void settledEnsembleCausesNoWritesInANewDaemon() {
         givenASettledEnsemble();
 
         later(Duration.ofMinutes(5));
@@ -220,7 +220,7 @@ class ReconcileCycleTest {
     }
 
     @Test
-    void aClientThatWritesCausesNoWritesOfTheStatus() {
+    void clientWritesCauseNoStatusWrites() {
         givenASettledEnsemble();
         world.cached = Scene.of(3).member(1).zxid(0x1000).scene();
 
@@ -281,7 +281,7 @@ class ReconcileCycleTest {
     }
 
     @Test
-    void aStatusThatAnotherDaemonWroteStopsTheStepAndIsTheMemoryOfTheNextCycle() {
+    void statusConflictAbortsTheStepAndTheNextCycleUsesTheStoredStatus() {
         givenASettledEnsemble();
         EnsembleStatus ours = world.status;
         world.cached = Scene.of(3).wanting("new").member(2).zxid(0x1000).scene();
@@ -289,7 +289,7 @@ class ReconcileCycleTest {
         assertThat(world.before).as("what the new status is based on").isEqualTo(ours);
         world.log.clear();
 
-        // When another daemon has written the status, of which only the store knows
+        // When a different daemon has written the status, and only the store knows it
         world.cached = Scene.of(3).wanting("new").member(2).zxid(0x2000).scene();
         world.status = ours;
         world.statusIsOfAnotherDaemon = true;
@@ -328,7 +328,7 @@ class ReconcileCycleTest {
     }
 
     @Test
-    void whatIsKnownOfTheServersStaysWhileCyclesFailAndTheReportEndsWithTheFirstSuccess() {
+    void failingCyclesKeepTheMemberStatusAndTheFirstSuccessClearsTheFailure() {
         givenASettledEnsemble();
         EnsembleStatus settled = world.status;
 
@@ -345,7 +345,7 @@ class ReconcileCycleTest {
     }
 
     @Test
-    void failureIsWrittenWhenItRepeatsAndThenOnce() {
+    void failureIsWrittenOnceAndOnlyIfItRepeats() {
         givenASettledEnsemble();
 
         assertThat(fail(NO_RIGHT, false).status().isTrue("Ready")).isFalse();
@@ -360,7 +360,7 @@ class ReconcileCycleTest {
     }
 
     @Test
-    void aReasonThatIsAnotherOneEachTimeDoesNotFloodTheStore() {
+    void changingFailureReasonDoesNotFloodTheStore() {
         givenASettledEnsemble();
 
         for (int cycles = 0; cycles < 100; cycles++) {
@@ -373,7 +373,7 @@ class ReconcileCycleTest {
     }
 
     @Test
-    void cyclesThatFailInTheirStepDoNotReportTheStepAndTheFailureInTurn() {
+    void statusDoesNotAlternateBetweenAStepAndItsFailure() {
         givenASettledEnsemble();
         world.cached = Scene.of(3).wanting("new");
         world.platformIsAway = true;
@@ -403,7 +403,7 @@ class ReconcileCycleTest {
     }
 
     @Test
-    void failureIsKnownAlthoughTheStoreCannotTakeIt() {
+    void failureIsReturnedEvenIfItCannotBeStored() {
         givenASettledEnsemble();
         world.statusCannotBeWritten = true;
 
@@ -467,7 +467,7 @@ class ReconcileCycleTest {
     }
 
     @Test
-    void platformRefusalIsAGateThatKeepsItsTimeAndIsReportedOnce() {
+    void platformRejectionIsReportedOnceAsAGateAndKeepsItsTimestamp() {
         world.showing(Scene.of(3).wanting("new"));
         world.outcome = new Outcome.Blocked(Gate.BUDGET, "blocked by budget team");
         run();
@@ -486,7 +486,7 @@ class ReconcileCycleTest {
     }
 
     @Test
-    void rolloutContinuesWhenThePlatformNoLongerRefuses() {
+    void rolloutContinuesWhenThePlatformAcceptsTheStep() {
         world.showing(Scene.of(3).wanting("new"));
         world.outcome = new Outcome.Blocked(Gate.BUDGET, "blocked by budget team");
         run();
@@ -532,7 +532,7 @@ class ReconcileCycleTest {
         run();
         world.outcome = new Outcome.Applied();
 
-        // When the next cycle runs, then it repairs, and the status has both facts
+        // When the next cycle runs, then it repairs the member, and the status reports both problems
         assertThat(run().attempt().orElseThrow().step().kind()).isEqualTo(StepKind.ReconfiguringMembership);
         assertThat(world.status.isTrue("ChangeRejected")).isTrue();
         assertThat(world.status.condition("Stalled").orElseThrow().message())
@@ -546,7 +546,7 @@ class ReconcileCycleTest {
     }
 
     @Test
-    void rejectionIsForgottenWhenItsStepIsNoLongerWanted() {
+    void rejectionIsForgottenWhenItsStepIsNoLongerNeeded() {
         world.showing(Scene.of(3).object("Service", State.OUTDATED));
         world.outcome = new Outcome.Blocked(Gate.REFUSED_BY_API, "no such port");
         assertThat(run().stalled()).isTrue();
@@ -558,7 +558,7 @@ class ReconcileCycleTest {
     }
 
     @Test
-    void specThatThePlatformRefusesIsNotActedOn() {
+    void specThatThePlatformRejectsIsNotActedOn() {
         world.showing(Scene.of(3).wanting("new").object("Service", State.OUTDATED));
         world.refusedByPlatform = Optional.of("no volumes here");
 
@@ -568,7 +568,7 @@ class ReconcileCycleTest {
     }
 
     @Test
-    void statusThatTheStoreDoesNotShowYetIsKept() {
+    void writtenStatusIsUsedWhileTheStoreIsStale() {
         // Given a store whose cache lags behind its own writes
         world.showing(Scene.of(3).neverTested());
         EnsembleStatus old = world.status;
@@ -579,7 +579,7 @@ class ReconcileCycleTest {
     }
 
     @Test
-    void aRestartIsRecordedAndEndedByAnotherDaemon() {
+    void recordedRestartIsCompletedByTheNextDaemon() {
         givenASettledEnsemble();
         world.showing(Scene.of(3).wanting("new"));
         run();
@@ -595,9 +595,9 @@ class ReconcileCycleTest {
         assertThat(world.history.steps().findFirst().orElseThrow().took()).contains(Duration.ofSeconds(6));
     }
 
-    /** Also by the replica that followed when the spec before was in force. */
+    /** Also applies to a replica that was on standby under the previous spec. */
     @Test
-    void aChangedSpecIsRecordedWithTheFieldsThatDiffer() {
+    void changedSpecIsRecordedWithItsChangedFields() {
         givenASettledEnsemble();
         ReconcileCycle follower = anotherDaemon();
         follower.follow(Scene.ID);
@@ -635,7 +635,7 @@ class ReconcileCycleTest {
     }
 
     @Test
-    void aStalledAndARefusedSpecAreRecorded() {
+    void stallAndRejectedSpecAreRecorded() {
         world.showing(Scene.of(3).wanting("new"));
         world.refusedByPlatform = Optional.of("no volumes here");
         run();
@@ -652,7 +652,7 @@ class ReconcileCycleTest {
     }
 
     @Test
-    void theHistoryThatAnotherDaemonWroteIsContinued() {
+    void historyFromAnotherDaemonIsContinued() {
         world.showing(Scene.of(3).wanting("new"));
         world.historyIsOfAnotherDaemon = true;
         assertThat(run().outcome()).contains(new Outcome.Applied());
@@ -666,7 +666,7 @@ class ReconcileCycleTest {
     }
 
     @Test
-    void aHistoryThatCannotBeWrittenFailsNoCycleAndIsWrittenLater() {
+    void failedHistoryWriteIsRetriedWithoutFailingTheCycle() {
         world.showing(Scene.of(3).wanting("new"));
         world.historyCannotBeWritten = true;
         assertThat(run().outcome()).contains(new Outcome.Applied());
@@ -684,7 +684,7 @@ class ReconcileCycleTest {
     }
 
     @Test
-    void aHistoryThatCannotBeReadFailsNoCycleAndIsNotReplaced() {
+    void unreadableHistoryIsKeptAndDoesNotFailTheCycle() {
         world.showing(Scene.of(3).wanting("new"));
         world.historyCannotBeRead = true;
         assertThat(run().outcome()).contains(new Outcome.Applied());

@@ -32,13 +32,13 @@ class ConnectionsTest {
     }
 
     @Test
-    void serverThatJoinsAgainAfterALostDiskStaysListed() {
+    void serverStaysListedWhileItRejoinsAfterALostDisk() {
         assertThat(of(Scene.of(3).committed(Membership.ofMajority(7, Set.of(1, 2), Set.of())), PLAIN))
                 .contains(PLAIN);
     }
 
     @Test
-    void nothingIsKnownWhileNoServerServes() {
+    void connectionIsUnknownWhileNoServerServes() {
         assertThat(of(Scene.of(1).member(1).crashed().scene(), PLAIN)).isEmpty();
     }
 
@@ -56,7 +56,7 @@ class ConnectionsTest {
     }
 
     @Test
-    void onlyPortStaysListedWhileItsRemovalIsRefused() {
+    void onlyPortStaysListedWhileItsRemovalIsRejected() {
         Membership closed = Membership.ofMajority(7, Set.of(1, 2, 3), Set.of()).withTlsOnly(Set.of(1, 2, 3));
         Connection tls = new Connection(null, null, "kafka.streaming.svc:2281", THREE.replace("2181", "2281"));
 

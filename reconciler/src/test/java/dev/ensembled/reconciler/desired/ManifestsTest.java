@@ -194,7 +194,7 @@ class ManifestsTest {
     }
 
     @Test
-    void treesAreThoseOfTheObjects() throws IOException {
+    void treesMatchTheObjects() throws IOException {
         String spec = merged(
                 MINIMAL,
                 "{podTemplate: {spec: {terminationGracePeriodSeconds: 60, containers: [{name: zookeeper, resources:"
@@ -223,7 +223,7 @@ class ManifestsTest {
     }
 
     @Test
-    void budgetAllowsNoMoreThanTheVotersTolerate() throws IOException {
+    void pdbAllowsNoMoreThanTheVotersTolerate() throws IOException {
         String five = MINIMAL.replace("voters: 3", "voters: 5") + "\nbudget: {maxUnavailable: 2}";
         Desired desired = Desired.of(new EnsembleId("streaming", "kafka"), YAML.readValue(five, EnsembleSpec.class), 1);
 
@@ -234,7 +234,7 @@ class ManifestsTest {
 
     @ParameterizedTest
     @CsvSource({"1, AlwaysAllow", "3, IfHealthyBudget"})
-    void onlyServerMayLeaveWhileItIsNotReady(int voters, String policy) throws IOException {
+    void singleServerCanBeEvictedWhileUnready(int voters, String policy) throws IOException {
         JsonNode budget =
                 tree("PodDisruptionBudget", desired(MINIMAL.replaceFirst("voters: \\d", "voters: " + voters)));
 
@@ -242,7 +242,7 @@ class ManifestsTest {
     }
 
     @Test
-    void labelsOfTheResourceAreOnAllObjectsAndNotOnPods() throws IOException {
+    void resourceLabelsAreInheritedByAllObjectsExceptPods() throws IOException {
         Desired desired = desired(MINIMAL)
                 .with(Map.of(
                         "team",
@@ -299,7 +299,7 @@ class ManifestsTest {
     }
 
     @Test
-    void statefulSetsOfDifferentShapesDifferInTheirShape() throws IOException {
+    void shapeSetsReplicasAndClaimTemplates() throws IOException {
         Desired desired =
                 Desired.of(new EnsembleId("streaming", "kafka"), YAML.readValue(MINIMAL, EnsembleSpec.class), 1);
 
@@ -316,7 +316,7 @@ class ManifestsTest {
     }
 
     @Test
-    void changedConfigurationIsANewConfigMap() throws IOException {
+    void changedConfigurationGetsANewConfigMap() throws IOException {
         String changed = merged(MINIMAL, "config: {tickTime: '1500'}");
 
         assertThat(manifests(changed).get(0).getMetadata().getName())
@@ -357,7 +357,7 @@ class ManifestsTest {
                 .isEqualTo("streaming");
     }
 
-    /** By the port, a PodMonitor finds the servers, and by the annotations, Prometheus without its operator. */
+    /** A PodMonitor finds the servers by the port. Prometheus without its operator finds them by the annotations. */
     @Test
     void metricsAddTwoSettingsAPortAndAnnotationsAndNothingElse() throws IOException {
         String on = merged(MINIMAL, "metrics: {port: 7070}");
@@ -382,7 +382,7 @@ class ManifestsTest {
     }
 
     @Test
-    void userMayTurnOffTheAnnotationsOfTheMetrics() throws IOException {
+    void userMayTurnOffTheScrapeAnnotation() throws IOException {
         String spec = merged(
                 MINIMAL, "{metrics: {}, podTemplate: {metadata: {annotations: {prometheus.io/scrape: 'false'}}}}");
 
@@ -391,7 +391,7 @@ class ManifestsTest {
     }
 
     @Test
-    void settingsOfAnotherMetricsProviderAreRenderedAsTheyAre() throws IOException {
+    void customMetricsProviderSettingsAreRenderedUnchanged() throws IOException {
         assertThat(zooCfg(merged(MINIMAL, "config: {metricsProvider.className: com.example.Provider}")))
                 .contains("metricsProvider.className=com.example.Provider")
                 .noneMatch(line -> line.startsWith("metricsProvider.httpPort"));
@@ -405,7 +405,7 @@ class ManifestsTest {
                 .toList();
     }
 
-    /** The name of the ConfigMap and the aspects, which depend on the content. */
+    /** Removes the ConfigMap's name and the aspects, which depend on the content. */
     private static String withoutDigests(JsonNode template) {
         return template.toString()
                 .replaceAll("kafka-config-[0-9a-f]{10}", "")
@@ -413,7 +413,7 @@ class ManifestsTest {
     }
 
     @Test
-    void podsGetNoEnvironmentVariablesOfOtherServices() {
+    void serviceLinksAreDisabled() {
         assertThat(template(MINIMAL).at("/spec/enableServiceLinks").isBoolean()).isTrue();
         assertThat(template(MINIMAL).at("/spec/enableServiceLinks").asBoolean()).isFalse();
     }
@@ -435,7 +435,7 @@ class ManifestsTest {
         return Aspects.of(annotations);
     }
 
-    /** A rule notes selectors by labels that the pods do not have, and has to know those that ensembled gives them. */
+    /** Validation warns about selectors that match no pod label, so it must know every label that ensembled sets. */
     @ParameterizedTest
     @CsvSource({"minimal", "adopted"})
     void constraintMaySelectEveryLabelOfThePods(String name) {

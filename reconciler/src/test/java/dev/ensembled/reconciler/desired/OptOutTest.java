@@ -47,7 +47,7 @@ class OptOutTest {
     }
 
     @Test
-    void fluxMayStillApplyAResourceOfOurGitSource() {
+    void fluxMayStillApplyAResourceFromOurGitSource() {
         assertThat(OptOut.OF_RESOURCES)
                 .containsEntry("kustomize.toolkit.fluxcd.io/prune", "disabled")
                 .doesNotContainKey("kustomize.toolkit.fluxcd.io/reconcile");

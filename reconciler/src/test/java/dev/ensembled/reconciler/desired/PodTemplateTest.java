@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** From the file to the rendered pod template. */
+/** Renders pod templates from spec files. */
 class PodTemplateTest {
 
     private static JsonNode template(String lines) {
@@ -82,7 +82,7 @@ class PodTemplateTest {
     }
 
     @Test
-    void valueFromAFileHoldsAlthoughTheDefaultIsOmitted() {
+    void explicitValueIsKeptWhenTheDefaultIsOmitted() {
         JsonNode template = template("podTemplateUnset: [spec.securityContext.runAsUser]\n"
                 + "podTemplate: {spec: {securityContext: {runAsUser: 5000}}}");
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class QuorumTlsTest {
 
     @Test
-    void serversUnderstandEachOtherAcrossOneStepOnly() {
+    void onlyAdjacentModesAreCompatible() {
         assertThat(OFF.understands(ALLOWED)).isTrue();
         assertThat(ALLOWED.understands(PREFERRED)).isTrue();
         assertThat(PREFERRED.understands(REQUIRED)).isTrue();
@@ -27,7 +27,7 @@ class QuorumTlsTest {
     }
 
     @Test
-    void nextStepWaitsUntilEveryServerServesInThisOne() {
+    void nextModeWaitsUntilEveryServerServesInTheCurrentOne() {
         assertThat(ALLOWED.next(peers(ALLOWED, ALLOWED, OFF), 3, REQUIRED)).isEqualTo(ALLOWED);
         assertThat(ALLOWED.next(List.of(new Peer(ALLOWED, true), new Peer(ALLOWED, false)), 2, REQUIRED))
                 .isEqualTo(ALLOWED);
@@ -41,18 +41,18 @@ class QuorumTlsTest {
                 .isEqualTo(ALLOWED);
     }
 
-    /** Pushes, reverts, restarts and servers that come back late, in any order. */
+    /** Applies pushes, reverts, restarts and late returns in random order. */
     @ParameterizedTest
     @ValueSource(ints = {1, 3, 5, 7})
-    void noTwoServersEverFailToUnderstandEachOther(int servers) {
+    void serversAreAlwaysCompatible(int servers) {
         Random random = new Random(servers);
         for (int history = 0; history < 500; history++) {
             Ensemble ensemble = new Ensemble(servers);
             for (int event = 0; event < 60; event++) {
-                ensemble.happens(random);
-                assertThat(ensemble.misunderstandings()).isEmpty();
+                ensemble.applyRandomEvent(random);
+                assertThat(ensemble.incompatibleModes()).isEmpty();
             }
-            assertThat(ensemble.settled()).isEqualTo(ensemble.wanted);
+            assertThat(ensemble.settled()).isEqualTo(ensemble.desired);
         }
     }
 
@@ -60,12 +60,12 @@ class QuorumTlsTest {
         return List.of(modes).stream().map(mode -> new Peer(mode, true)).toList();
     }
 
-    /** Servers that get the mode of the template when they start. */
+    /** Servers that take their mode from the template when they start. */
     private static final class Ensemble {
         private final List<Peer> peers = new ArrayList<>();
         private final int expected;
         private QuorumTls template = OFF;
-        private QuorumTls wanted = OFF;
+        private QuorumTls desired = OFF;
 
         Ensemble(int servers) {
             expected = servers;
@@ -74,17 +74,17 @@ class QuorumTlsTest {
             }
         }
 
-        void happens(Random random) {
+        void applyRandomEvent(Random random) {
             int server = random.nextInt(expected);
             switch (random.nextInt(6)) {
-                case 0 -> wanted = random.nextBoolean() ? REQUIRED : OFF;
+                case 0 -> desired = random.nextBoolean() ? REQUIRED : OFF;
                 case 1, 2 -> peers.set(server, new Peer(template, false));
                 case 3 -> peers.set(server, new Peer(peers.get(server).mode(), true));
-                default -> template = template.next(peers, expected, wanted);
+                default -> template = template.next(peers, expected, desired);
             }
         }
 
-        List<QuorumTls> misunderstandings() {
+        List<QuorumTls> incompatibleModes() {
             return peers.stream()
                     .map(Peer::mode)
                     .filter(mode -> !template.understands(mode)
@@ -92,10 +92,10 @@ class QuorumTlsTest {
                     .toList();
         }
 
-        /** The mode of all servers after they were restarted as often as necessary. */
+        /** Restarts the servers until the mode is stable, and returns it. */
         QuorumTls settled() {
             for (int roll = 0; roll < 5; roll++) {
-                template = template.next(peers, expected, wanted);
+                template = template.next(peers, expected, desired);
                 peers.replaceAll(peer -> new Peer(template, true));
             }
             assertThat(peers).extracting(Peer::mode).containsOnly(template);

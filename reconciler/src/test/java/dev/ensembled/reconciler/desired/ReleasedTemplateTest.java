@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The pod template that an ensemble keeps while another one waits for its release. */
+/** The pod template that an ensemble keeps while a new one waits for its release. */
 class ReleasedTemplateTest {
     private static final Desired RELEASED = Scene.of(3).desired();
     private static final Desired PUSHED = Scene.of(3)
@@ -71,7 +71,7 @@ class ReleasedTemplateTest {
     }
 
     @Test
-    void copyThatWasEditedIsIgnored() {
+    void editedCopyIsIgnored() {
         List<ConfigMap> edited = configMaps(held());
         edited.forEach(map -> map.getData()
                 .computeIfPresent(

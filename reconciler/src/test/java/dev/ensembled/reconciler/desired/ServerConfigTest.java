@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 
 class ServerConfigTest {
 
-    private static ServerConfig config(Map<String, String> users) {
-        EnsembleSpec spec = SpecSketch.of(3).observers(1).config(users).build();
+    private static ServerConfig config(Map<String, String> userSettings) {
+        EnsembleSpec spec = SpecSketch.of(3).observers(1).config(userSettings).build();
         Desired desired = Desired.of(new EnsembleId("streaming", "kafka"), spec, 1);
         Layout layout = new Layout(
                 Map.of("dataDir", "/data", "dynamicConfigFile", "/conf/zoo.cfg.dynamic"), ServerConfigTest::endpoint);
@@ -82,7 +82,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void electionDefaultsGiveWayToConfigAndToJvmOptions() {
+    void configAndJvmOptionsOverrideTheElectionDefaults() {
         EnsembleSpec spec = SpecSketch.of(3)
                 .config(Map.of("leaderConnectDelayDuringRetryMs", "100"))
                 .options(List.of("-Dzookeeper.leader.maxTimeToWaitForEpoch=-1", "-Dlearner.closeSocketAsync=false"))

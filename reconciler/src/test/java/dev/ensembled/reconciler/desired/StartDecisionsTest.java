@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
-/** The decision table of a start, checked with the real script. */
+/** Checks the real start script against the start decision table. */
 @Tag("integration")
 class StartDecisionsTest extends StartScriptFixture {
     private static final String SEED = "data/ensembled/zoo.cfg.dynamic";
@@ -61,7 +61,7 @@ class StartDecisionsTest extends StartScriptFixture {
     private void provide(String disk) throws Exception {
         switch (disk) {
             case "blank" -> {}
-            case "own" -> haveOwnData();
+            case "own" -> givenOwnData();
             case "bootstrapping" -> {
                 Files.createDirectories(directory.resolve("data/ensembled"));
                 write(SEED, "server.3=earlier\n");
@@ -72,19 +72,19 @@ class StartDecisionsTest extends StartScriptFixture {
                 write(SEED, "server.1=a\nserver.3=earlier:observer\n");
             }
             case "partial" -> {
-                haveOwnData();
+                givenOwnData();
                 Files.delete(directory.resolve("datalog/version-2"));
             }
             case "removed" -> {
-                haveOwnData();
+                givenOwnData();
                 write(SEED + ".200000000", "server.1=a\nserver.33=x\n");
             }
             case "foreign-server" -> {
-                haveOwnData();
+                givenOwnData();
                 write("data/myid", "1\n");
             }
             case "foreign-ensemble" -> {
-                haveOwnData();
+                givenOwnData();
                 write("data/ensembled/ensemble", "elsewhere/solr\n");
             }
             case "unreadable" -> failToLoad();
@@ -96,14 +96,14 @@ class StartDecisionsTest extends StartScriptFixture {
         }
     }
 
-    private void haveOwnData() throws IOException {
-        haveData(CONTENT);
+    private void givenOwnData() throws IOException {
+        givenData(CONTENT);
         write(SEED + ".100000000", "server.3=c\n");
     }
 
-    /** The server cannot load its data, and its pod is replaced. */
+    /** Sets up a server that failed to load its data, and whose pod was then replaced. */
     private void failToLoad() throws Exception {
-        haveOwnData();
+        givenOwnData();
         server("echo 'ERROR Unable to load database on disk' > " + at("logs/troubles.log") + "; exit 1");
         assertThat(Disk.ofExitCode(run("kafka-2"))).isEqualTo(Disk.CORRUPT);
         server("exit " + StartDecision.STARTED);
@@ -112,9 +112,9 @@ class StartDecisionsTest extends StartScriptFixture {
         }
     }
 
-    private void permit(StartPermit how) {
+    private void permit(StartPermit mode) {
         try {
-            permit(word(how), how == StartPermit.JOIN ? "server.3=permitted:observer" : "server.3=permitted");
+            permit(word(mode), mode == StartPermit.JOIN ? "server.3=permitted:observer" : "server.3=permitted");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -128,8 +128,8 @@ class StartDecisionsTest extends StartScriptFixture {
         }
     }
 
-    private static String word(StartPermit how) {
-        return how.name().toLowerCase(Locale.ROOT);
+    private static String word(StartPermit mode) {
+        return mode.name().toLowerCase(Locale.ROOT);
     }
 
     private boolean exists(String path) {

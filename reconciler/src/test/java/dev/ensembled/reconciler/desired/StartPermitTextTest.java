@@ -40,14 +40,14 @@ class StartPermitTextTest {
     }
 
     @Test
-    void writtenPermitIsReadAndAnyOtherTextPermitsNoStart() {
-        for (StartPermit how : StartPermit.values()) {
+    void permitRoundTripsAndOtherTextIsIgnored() {
+        for (StartPermit mode : StartPermit.values()) {
             assertThat(StartPermitText.of(
                             "uid-1",
                             Map.of(
                                     StartPermitText.KEY,
-                                    StartPermitText.text(how, "uid-1", 3, TWO, NAMES::endpoint, Optional.empty()))))
-                    .contains(how);
+                                    StartPermitText.text(mode, "uid-1", 3, TWO, NAMES::endpoint, Optional.empty()))))
+                    .contains(mode);
         }
         assertThat(StartPermitText.of("uid-1", null)).isEmpty();
         assertThat(StartPermitText.of("uid-1", Map.of())).isEmpty();
@@ -56,7 +56,7 @@ class StartPermitTextTest {
     }
 
     @Test
-    void permitOfAnotherPodOrOfNoneDoesNotCount() {
+    void permitIsIgnoredUnlessItNamesThePod() {
         String copied = StartPermitText.text(StartPermit.JOIN, "uid-11", 3, TWO, NAMES::endpoint, Optional.empty());
 
         for (String text : new String[] {copied, "join\nserver.3=c\n"}) {

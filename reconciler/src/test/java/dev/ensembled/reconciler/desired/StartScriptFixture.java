@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The real script in a real bash; only zkServer.sh is replaced, by a script that the test defines. */
+/** Runs the real start script in bash. Only zkServer.sh is replaced, by a script that the test defines. */
 @Timeout(30)
 abstract class StartScriptFixture {
     @TempDir
@@ -28,14 +28,14 @@ abstract class StartScriptFixture {
     static final String ENSEMBLE = "streaming/kafka";
     static final String POD = "0b7c1d52-uid";
     static final String USED = "conf/ensembled-start-permit-used-" + POD;
-    /** The last line of a permit for this pod, which stays in the membership as a comment. */
+    /** The last line of a permit for this pod. It ends up in the membership file as a comment. */
     static final String FOR_POD = "# pod " + POD + "\n";
 
     Process process;
     int waitSeconds;
 
-    /** What a shell does first, as the administrator of a namespace in which only the script runs. */
-    String before = "";
+    /** Shell commands to run first, as root in a private namespace. */
+    String setupCommands = "";
 
     String jvmFlags = "";
 
@@ -56,7 +56,7 @@ abstract class StartScriptFixture {
         }
         write("config/zoo.cfg", "dataDir=/data\n");
         write("config/logback.xml", "<configuration/>\n");
-        // As the kubelet writes it for a pod without that annotation.
+        // The kubelet writes an empty file for a pod without the annotation.
         write("start-permit/start-permit", "");
         for (String script : List.of("start.sh", "start-disk.sh", "start-purge.sh", "start-server.sh")) {
             try (InputStream content = StartScriptFixture.class.getResourceAsStream(script)) {
@@ -92,15 +92,15 @@ abstract class StartScriptFixture {
                 StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** A database whose snapshot has this content. */
-    void haveData(String snapshot) throws IOException {
+    /** Creates a database whose snapshot has this content. */
+    void givenData(String snapshot) throws IOException {
         for (String folder : List.of("data/ensembled", "data/version-2", "datalog/version-2")) {
             Files.createDirectories(directory.resolve(folder));
         }
         write("data/version-2/snapshot.0", snapshot);
     }
 
-    /** Runs these commands first, which may mount file systems that only the script sees. */
+    /** Sets the commands to run before the script. They may mount file systems that only the script sees. */
     void mounting(String commands) throws Exception {
         Process probe = new ProcessBuilder(
                         "unshare", "--user", "--map-root-user", "--mount", "mount", "-t", "tmpfs", "x", at("users"))
@@ -108,7 +108,7 @@ abstract class StartScriptFixture {
         assumeThat(probe.waitFor())
                 .as("a process may mount a file system in a namespace of its own")
                 .isZero();
-        before = commands;
+        setupCommands = commands;
     }
 
     int run(String host) throws Exception {
@@ -124,8 +124,8 @@ abstract class StartScriptFixture {
     void start(String host) throws IOException {
         List<String> script = List.of("bash", at("config/start.sh"));
         List<String> prepared = List.of(
-                "unshare", "--user", "--map-root-user", "--mount", "bash", "-c", before + "exec bash config/start.sh");
-        ProcessBuilder builder = new ProcessBuilder(before.isEmpty() ? script : prepared)
+                "unshare", "--user", "--map-root-user", "--mount", "bash", "-c", setupCommands + "exec bash config/start.sh");
+        ProcessBuilder builder = new ProcessBuilder(setupCommands.isEmpty() ? script : prepared)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("output").toFile());

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * What the script does with a disk, a permit and a server, step by step; {@link StartDecisionsTest} covers every
- * decision.
+ * How the start script handles disks, permits and the server process. {@link StartDecisionsTest} covers the full
+ * decision table.
  */
 @Tag("integration")
 class StartScriptTest extends StartScriptFixture {
@@ -68,7 +68,7 @@ class StartScriptTest extends StartScriptFixture {
     @ParameterizedTest
     @CsvSource({"'# pod another'", "''"})
     void copiedPermitToJoinLeavesGoodDataInPlace(String holder) throws Exception {
-        haveData("kept");
+        givenData("kept");
         write("data/ensembled/zoo.cfg.dynamic.100000000", "server.3=c\n");
         annotate("join\nserver.3=c:observer\n" + holder + "\n");
 
@@ -80,7 +80,7 @@ class StartScriptTest extends StartScriptFixture {
 
     @Test
     void copiedPermitTakesNoDataOfAnotherEnsemble() throws Exception {
-        haveData("restored");
+        givenData("restored");
         write("data/myid", "3\n");
         write("data/ensembled/ensemble", "former/kafka\n");
         annotate("restore former/kafka\nserver.3=c\n# pod another\n");
@@ -89,7 +89,7 @@ class StartScriptTest extends StartScriptFixture {
     }
 
     @Test
-    void podWithTheRestoredScratchSpaceOfAnotherCanUseItsOwnPermit() throws Exception {
+    void restoredScratchSpaceDoesNotInvalidateANewPermit() throws Exception {
         write("conf/ensembled-start-permit-used-another", "own\n");
         permit("bootstrap", "server.3=c");
 
@@ -111,7 +111,7 @@ class StartScriptTest extends StartScriptFixture {
 
     @Test
     void serverWithItsOwnDataStartsWithoutAPermit() throws Exception {
-        haveData("kept");
+        givenData("kept");
         write("data/ensembled/zoo.cfg.dynamic.100000000", "server.3=c\n");
 
         assertThat(run("kafka-2")).isEqualTo(7);
@@ -121,8 +121,8 @@ class StartScriptTest extends StartScriptFixture {
     }
 
     @Test
-    void adoptedServerTakesOverTheDataOfItsFormerOwnerOnce() throws Exception {
-        haveFormerData();
+    void adoptedServerTakesOverThePreviousOwnersDataOnce() throws Exception {
+        givenDataOfPreviousOwner();
         write("config/adopted-membership", "server.1=a\nserver.3=c\n");
 
         assertThat(run("kafka-2")).isEqualTo(7);
@@ -130,17 +130,17 @@ class StartScriptTest extends StartScriptFixture {
         assertThat(read("data/version-2/snapshot.0")).isEqualTo("kept");
         assertThat(read("data/ensembled/ensemble")).isEqualTo(ENSEMBLE + "\n");
         assertThat(read("data/ensembled/zoo.cfg.dynamic")).isEqualTo("server.1=a\nserver.3=c\n");
-        // From then on, the membership that the server has seen counts.
+        // From then on, the server's own committed membership takes precedence.
         write("data/ensembled/zoo.cfg.dynamic.100000000", "server.3=later\n");
         run("kafka-2");
         assertThat(read("data/ensembled/zoo.cfg")).contains("zoo.cfg.dynamic.100000000");
     }
 
-    /** A server in standalone mode needs no id, but one of several without its id may have the data of another one. */
+    /** A standalone server needs no id. In an ensemble, data without an id may belong to a different server. */
     @ParameterizedTest
     @CsvSource({"server.3=c, 7", "server.1=a server.3=c, 81"})
     void adoptedServerWithoutAnIdStartsIfItIsTheOnlyOne(String members, int code) throws Exception {
-        haveFormerData();
+        givenDataOfPreviousOwner();
         Files.delete(directory.resolve("data/myid"));
         write("config/adopted-membership", members.replace(' ', '\n') + "\n");
 
@@ -149,7 +149,7 @@ class StartScriptTest extends StartScriptFixture {
 
     @Test
     void restoredDataIsTakenOnlyFromTheEnsembleThatThePermitNames() throws Exception {
-        haveData("restored");
+        givenData("restored");
         write("data/myid", "3\n");
         write("data/ensembled/ensemble", "former/kafka\n");
         write("data/ensembled/zoo.cfg.dynamic.100000000", "server.3=former\n");
@@ -168,7 +168,7 @@ class StartScriptTest extends StartScriptFixture {
 
     @Test
     void restoredDataOfAnotherServerIsNotTaken() throws Exception {
-        haveData("restored");
+        givenData("restored");
         write("data/myid", "1\n");
         write("data/ensembled/ensemble", "former/kafka\n");
         permit("restore former/kafka", "server.3=c");
@@ -178,11 +178,11 @@ class StartScriptTest extends StartScriptFixture {
 
     @Test
     void logThatGetsItsOwnVolumeIsMovedThere() throws Exception {
-        haveData("kept");
+        givenData("kept");
         write("data/ensembled/zoo.cfg.dynamic.100000000", "server.3=c\n");
         Files.move(directory.resolve("datalog/version-2"), directory.resolve("former-datalog/version-2"));
         write("former-datalog/version-2/log.1", "acknowledged");
-        // As after a kill in the middle
+        // Leftovers of an interrupted move.
         Files.createDirectory(directory.resolve("datalog/version-2.new"));
         write("datalog/version-2.new/log.1", "ackno");
 
@@ -195,7 +195,7 @@ class StartScriptTest extends StartScriptFixture {
 
     @Test
     void logThatIsLeftOverOnTheOtherVolumeIsReplaced() throws Exception {
-        haveData("kept");
+        givenData("kept");
         write("data/ensembled/zoo.cfg.dynamic.100000000", "server.3=c\n");
         write("datalog/version-2/log.1", "of an earlier time");
         Files.setLastModifiedTime(directory.resolve("datalog/version-2"), FileTime.from(Instant.EPOCH));
@@ -210,8 +210,8 @@ class StartScriptTest extends StartScriptFixture {
     }
 
     @Test
-    void dataOfAFormerOwnerIsNotTakenOverWithoutAdoption() throws Exception {
-        haveFormerData();
+    void previousOwnersDataIsNotTakenOverWithoutAdoption() throws Exception {
+        givenDataOfPreviousOwner();
 
         assertThat(Disk.ofExitCode(run("kafka-2"))).isEqualTo(Disk.BLANK);
         assertThat(directory.resolve("arguments")).doesNotExist();
@@ -224,15 +224,15 @@ class StartScriptTest extends StartScriptFixture {
         assertThat(Disk.ofExitCode(run("kafka-2"))).isEqualTo(Disk.BLANK);
     }
 
-    private void haveFormerData() throws Exception {
-        haveData("kept");
+    private void givenDataOfPreviousOwner() throws Exception {
+        givenData("kept");
         Files.delete(directory.resolve("data/ensembled"));
         write("data/myid", "3\n");
     }
 
     @Test
     void bootstrapPermitNeverTouchesExistingData() throws Exception {
-        haveData("kept");
+        givenData("kept");
         write("data/ensembled/zoo.cfg.dynamic.100000000", "server.3=c\n");
         permit("bootstrap", "server.3=other");
 
@@ -245,7 +245,7 @@ class StartScriptTest extends StartScriptFixture {
 
     @Test
     void joiningServerSetsItsDataAsideAndDropsItsMembership() throws Exception {
-        haveData("old");
+        givenData("old");
         write("datalog/version-2/log.1", "old log");
         write("data/ensembled/zoo.cfg.dynamic.100000000", "server.3=c\n");
         permit("join", "server.1=a", "server.3=c:observer");
@@ -262,7 +262,7 @@ class StartScriptTest extends StartScriptFixture {
 
     @Test
     void emptyDatabaseDoesNotReplaceTheOneSetAside() throws Exception {
-        haveData("valuable");
+        givenData("valuable");
         permit("join", "server.3=c:observer");
         run("kafka-2");
         Files.createDirectories(directory.resolve("data/version-2"));
@@ -278,7 +278,7 @@ class StartScriptTest extends StartScriptFixture {
     void containerRestartKeepsWhatAJoiningServerHasFetched() throws Exception {
         permit("join", "server.1=a", "server.3=c:observer");
         run("kafka-2");
-        haveData("fetched");
+        givenData("fetched");
         write("data/ensembled/zoo.cfg.dynamic.100000000", "server.1=a\n");
 
         assertThat(run("kafka-2")).isEqualTo(7);
@@ -302,7 +302,7 @@ class StartScriptTest extends StartScriptFixture {
     void joinedServerUsesTheMembershipThatListsIt() throws Exception {
         permit("join", "server.1=a", "server.3=c:observer");
         run("kafka-2");
-        haveData("fetched");
+        givenData("fetched");
         write("data/ensembled/zoo.cfg.dynamic.200000000", "server.1=a\nserver.3=c\n");
 
         run("kafka-2");
@@ -324,7 +324,7 @@ class StartScriptTest extends StartScriptFixture {
 
     @Test
     void latePermitTouchesNothingOfARunningServer() throws Exception {
-        haveData("own");
+        givenData("own");
         write("data/ensembled/zoo.cfg.dynamic.100000000", "server.3=c\n");
         run("kafka-2");
         permit("join", "server.1=a", "server.3=c:observer");
@@ -344,8 +344,8 @@ class StartScriptTest extends StartScriptFixture {
     }
 
     @Test
-    void logOrSnapshotsAloneAreABlankDisk() throws Exception {
-        haveData("snapshots");
+    void logOrSnapshotsAloneCountAsABlankDisk() throws Exception {
+        givenData("snapshots");
         write("data/ensembled/zoo.cfg.dynamic.100000000", "server.3=c\n");
         Files.delete(directory.resolve("datalog/version-2"));
 
@@ -358,8 +358,8 @@ class StartScriptTest extends StartScriptFixture {
     }
 
     @Test
-    void aServerThatWasRemovedDoesNotStartByItself() throws Exception {
-        haveData("old");
+    void removedServerDoesNotStartByItself() throws Exception {
+        givenData("old");
         write("data/ensembled/zoo.cfg.dynamic.100000000", "server.3=c\n");
         write("data/ensembled/zoo.cfg.dynamic.200000000", "server.1=a\nserver.33=x\n");
 
@@ -370,7 +370,7 @@ class StartScriptTest extends StartScriptFixture {
     }
 
     @Test
-    void aServerDoesNotStartOnTheDataOfAnother() throws Exception {
+    void serverDoesNotStartOnAnotherServersData() throws Exception {
         write("data/myid", "1\n");
         permit("bootstrap", "server.3=c");
 
@@ -382,8 +382,8 @@ class StartScriptTest extends StartScriptFixture {
     }
 
     @Test
-    void aServerDoesNotStartOnTheDataOfAnotherEnsemble() throws Exception {
-        haveData("foreign");
+    void serverDoesNotStartOnAnotherEnsemblesData() throws Exception {
+        givenData("foreign");
         write("data/ensembled/ensemble", "elsewhere/solr\n");
         write("data/ensembled/zoo.cfg.dynamic.100000000", "server.3=c\n");
 
@@ -394,7 +394,7 @@ class StartScriptTest extends StartScriptFixture {
 
     @Test
     void joiningServerSetsForeignDataAside() throws Exception {
-        haveData("foreign");
+        givenData("foreign");
         write("data/myid", "1\n");
         write("data/ensembled/ensemble", "elsewhere/solr\n");
         permit("join", "server.3=c:observer");
@@ -407,7 +407,7 @@ class StartScriptTest extends StartScriptFixture {
     }
 
     @Test
-    void userWhosePasswordCannotBeWrittenDoesNotKeepTheServerFromStarting() throws Exception {
+    void unusablePasswordDoesNotPreventTheStart() throws Exception {
         permit("bootstrap", "server.3=c");
         write("users/kafka", "a \"quoted\" \\ ${password}\r\n");
         write("users/solr", "two\r\nlines");
@@ -423,7 +423,7 @@ class StartScriptTest extends StartScriptFixture {
     }
 
     @Test
-    void theDigestOfTheSuperUserReachesTheServerAndNotTheLog() throws Exception {
+    void superDigestReachesTheServerButNotTheLog() throws Exception {
         write("super/digest", "c2VjcmV0");
         permit("bootstrap", "server.3=c");
 
@@ -450,7 +450,7 @@ class StartScriptTest extends StartScriptFixture {
 
     @Test
     void unreadableDataWaitsForAPermitInTheNextPod() throws Exception {
-        haveUnreadableData();
+        givenUnreadableData();
 
         assertThat(Disk.ofExitCode(run("kafka-2"))).isEqualTo(Disk.CORRUPT);
 
@@ -462,7 +462,7 @@ class StartScriptTest extends StartScriptFixture {
 
     @Test
     void dataThatWasRepairedIsReadAgain() throws Exception {
-        haveUnreadableData();
+        givenUnreadableData();
         write("data/version-2/snapshot.0", "restored from a backup");
 
         assertThat(run("kafka-2")).isEqualTo(7);
@@ -471,15 +471,15 @@ class StartScriptTest extends StartScriptFixture {
     }
 
     @Test
-    void anotherRevisionTriesToReadTheDataAgain() throws Exception {
-        haveUnreadableData();
+    void newRevisionRetriesUnreadableData() throws Exception {
+        givenUnreadableData();
         write("config/zoo.cfg", "jute.maxbuffer=4194304\n");
 
         assertThat(run("kafka-2")).isEqualTo(7);
     }
 
     @Test
-    void onlyServerMovesALogOfZerosAside() throws Exception {
+    void singleServerMovesAZeroFilledLogAside() throws Exception {
         haveLogs("server.3=c", "ZKLG", ZEROS);
 
         assertThat(run("kafka-2")).isEqualTo(7);
@@ -490,7 +490,7 @@ class StartScriptTest extends StartScriptFixture {
     }
 
     @Test
-    void serverWithPeersReportsALogOfZerosAndKeepsIt() throws Exception {
+    void serverWithPeersReportsAZeroFilledLogAndKeepsIt() throws Exception {
         haveLogs("server.3=c\nserver.4=d:observer", "ZKLG", ZEROS);
 
         assertThat(Disk.ofExitCode(run("kafka-2"))).isEqualTo(Disk.CORRUPT);
@@ -513,15 +513,15 @@ class StartScriptTest extends StartScriptFixture {
     }
 
     private void haveLogs(String membership, String older, String newest) throws Exception {
-        haveData("kept");
+        givenData("kept");
         write("data/ensembled/zoo.cfg.dynamic.100000000", membership + "\n");
         write("datalog/version-2/log.ff", older);
         write("datalog/version-2/log.100", newest);
     }
 
-    /** A server that started on its own data could not read it, and its pod was replaced. */
-    private void haveUnreadableData() throws Exception {
-        haveData("broken");
+    /** Sets up a server that could not read its own data, and whose pod was then replaced. */
+    private void givenUnreadableData() throws Exception {
+        givenData("broken");
         write("data/ensembled/zoo.cfg.dynamic.100000000", "server.3=c\n");
         server("printf 'ERROR Unable to load database on disk\njava.io.IOException: CRC check failed\n' > "
                 + at("logs/troubles.log") + "; exit 1");
@@ -533,7 +533,7 @@ class StartScriptTest extends StartScriptFixture {
 
     @Test
     void serverOnAFullVolumeStarts() throws Exception {
-        haveData("kept");
+        givenData("kept");
         write("data/ensembled/zoo.cfg.dynamic.100000000", "server.3=c\n");
         run("kafka-2");
         Files.delete(directory.resolve("arguments"));
@@ -561,14 +561,14 @@ class StartScriptTest extends StartScriptFixture {
     }
 
     @Test
-    void fullHeapIsReportedAndNotAsACorruptedDisk() throws Exception {
+    void fullHeapIsNotReportedAsCorruption() throws Exception {
         permit("bootstrap", "server.3=c");
         server("printf 'ERROR Unable to load database on disk\\njava.lang.OutOfMemoryError: Java heap space\\n' > "
                 + at("logs/troubles.log") + "; exit 1");
         assertThat(run("kafka-2")).isEqualTo(1);
         assertThat(read("last-words")).contains("java.lang.OutOfMemoryError");
 
-        // With the option of zkServer.sh, the JVM kills itself
+        // With zkServer.sh's option, the JVM kills itself.
         write("last-words", "");
         server("exec java -Xmx8m -XX:+ExitOnOutOfMemoryError '-XX:OnOutOfMemoryError=kill -9 %p' -cp "
                 + Path.of(FullHeap.class
@@ -580,7 +580,7 @@ class StartScriptTest extends StartScriptFixture {
         assertThat(run("kafka-2")).isEqualTo(137);
         assertThat(read("last-words")).contains("java.lang.OutOfMemoryError");
 
-        // The next end has its own cause
+        // The next exit must not be blamed on the heap.
         server("kill -KILL $$");
         write("last-words", "");
         assertThat(run("kafka-2")).isEqualTo(137);
@@ -608,7 +608,7 @@ class StartScriptTest extends StartScriptFixture {
     }
 
     @Test
-    void hostNameWithoutOrdinalIsRefused() throws Exception {
+    void hostNameWithoutOrdinalIsRejected() throws Exception {
         assertThat(run("kafka")).isEqualTo(1);
 
         assertThat(read("output")).contains("does not end in an ordinal");
@@ -616,7 +616,7 @@ class StartScriptTest extends StartScriptFixture {
 
     @Test
     void newestCommittedMembershipIsUsed() throws Exception {
-        haveData("kept");
+        givenData("kept");
         write("data/ensembled/zoo.cfg.dynamic", "server.1=initial\n");
         write("data/ensembled/zoo.cfg.dynamic.9ffffffff", "older\n");
         write("data/ensembled/zoo.cfg.dynamic.100000000a", "server.1=newest\n");
@@ -647,7 +647,7 @@ class StartScriptTest extends StartScriptFixture {
     }
 
     @Test
-    void aServerThatIsKilledFromOutsideEndsThePod() throws Exception {
+    void scriptExitsWhenTheServerIsKilled() throws Exception {
         permit("bootstrap", "server.1=a");
         server("kill -KILL $$");
 

@@ -19,7 +19,7 @@ class StartScriptVolumesTest extends StartScriptFixture {
 
     @BeforeEach
     void haveADatabase() throws Exception {
-        haveData(COMPLETE);
+        givenData(COMPLETE);
         write("data/ensembled/zoo.cfg.dynamic.100000000", "server.3=c\n");
         write("config/zoo.cfg", "autopurge.purgeInterval=1\n");
     }
@@ -54,7 +54,7 @@ class StartScriptVolumesTest extends StartScriptFixture {
     }
 
     @Test
-    void fillingVolumeLosesOnlyWhatTheThreeNewestCompleteSnapshotsDoNotNeed() throws Exception {
+    void purgeKeepsTheThreeNewestCompleteSnapshotsAndTheirLogs() throws Exception {
         haveManySnapshots();
         logVolumeFilledTo(60, "log.1 log.a log.f0 log.101 log.201 log.301");
         server("until grep -q purged output; do sleep 0.1; done; ls datalog/version-2 >logs-left");
@@ -69,7 +69,7 @@ class StartScriptVolumesTest extends StartScriptFixture {
 
     @ParameterizedTest
     @CsvSource({"40, autopurge.snapRetainCount=3", "90, autopurge.purgeInterval=0", "90, autopurge.snapRetainCount=6"})
-    void nothingIsPurgedWithEnoughRoomOrAgainstTheSettings(int percent, String setting) throws Exception {
+    void nothingIsPurgedWithEnoughRoomOrWhenTheSettingsForbidIt(int percent, String setting) throws Exception {
         write("config/zoo.cfg", "autopurge.purgeInterval=1\n" + setting + "\n");
         haveManySnapshots();
         logVolumeFilledTo(percent, "log.1 log.a");
@@ -112,7 +112,7 @@ class StartScriptVolumesTest extends StartScriptFixture {
         write("data/version-2/snapshot.400", "being written");
     }
 
-    /** Both volumes are mounted, because the usage of this machine's disk must not matter. The snapshots stay visible to the test. */
+    /** Mounts both volumes, so that the host's disk usage does not matter. The snapshots stay visible to the test. */
     private void logVolumeFilledTo(int percent, String logs) throws Exception {
         mounting(
                 """

@@ -78,7 +78,7 @@ class ForecastTest {
     }
 
     @Test
-    void rollRestartsObserversThenFollowersThenTheLeader() {
+    void observersRestartFirstThenFollowersThenTheLeader() {
         Forecast forecast =
                 of(Scene.of(3, 1).object("StatefulSet", State.OUTDATED).ledBy(2));
 
@@ -99,7 +99,7 @@ class ForecastTest {
     }
 
     @Test
-    void memberWithOtherVolumesLeavesAndJoinsAgain() {
+    void volumeReplacementRemovesAndRejoinsEachMember() {
         Scene scene = Scene.of(3).spec(spec -> spec.replacedBy("fast")).ledBy(3).object("StatefulSet", State.LAGGING);
         for (int member = 1; member <= 3; member++) {
             scene.volume(new Volume(
@@ -123,7 +123,7 @@ class ForecastTest {
     }
 
     @Test
-    void transactionLogLeavesItsVolumesInTwoRolls() {
+    void droppingTheLogVolumeTakesTwoRollingRestarts() {
         Scene scene = Scene.of(3).wanting("old").ledBy(3).object("StatefulSet", State.OUTDATED);
         for (int member = 1; member <= 3; member++) {
             scene.volume(Volume.of("datalog-kafka-" + (member - 1), "datalog", member, 1, 1));
@@ -142,7 +142,7 @@ class ForecastTest {
     }
 
     @Test
-    void tlsBetweenTheServersTakesThreeRolls() {
+    void quorumTlsTakesThreeRollingRestarts() {
         Scene scene = Scene.of(3).wanting("old").object("StatefulSet", State.OUTDATED);
         Revision plain = Scene.revision("old");
         Revision encrypted = new Revision(
@@ -157,7 +157,7 @@ class ForecastTest {
 
         Forecast forecast = of(scene, encrypted);
 
-        // After each roll, another server leads
+        // Each rolling restart elects a different leader.
         assertThat(described(forecast))
                 .containsExactly(
                         "apply StatefulSet/kafka",
@@ -179,7 +179,7 @@ class ForecastTest {
     }
 
     @Test
-    void memberThatIsAwayEndsAForecastUnlessItsReturnIsAssumed() {
+    void downMemberEndsAForecastUnlessItsReturnIsAssumed() {
         Scene scene = Scene.of(3).wanting("new").ledBy(2);
         scene.member(1).revision("new").withoutInstance();
         Desired desired = scene.desired();
@@ -205,7 +205,7 @@ class ForecastTest {
     }
 
     @Test
-    void marginIsThatWithoutTheMemberThatRestarts() {
+    void marginExcludesTheRestartingMember() {
         Forecast three = of(Scene.of(3, 1).object("StatefulSet", State.OUTDATED));
         Forecast five = of(Scene.of(5).object("StatefulSet", State.OUTDATED));
 
@@ -226,7 +226,7 @@ class ForecastTest {
     }
 
     @Test
-    void ensembleGrowsByOneMemberAfterTheOther() {
+    void ensembleGrowsOneMemberAtATime() {
         Forecast forecast = of(Scene.of(3).specAsksFor(5, 0).object("StatefulSet", State.OUTDATED));
 
         assertThat(described(forecast))
@@ -241,7 +241,7 @@ class ForecastTest {
     }
 
     @Test
-    void membersThatLeaveAreRemovedBeforeTheirReplicas() {
+    void membersAreRemovedBeforeTheScaleDown() {
         Forecast forecast = of(Scene.of(5).specAsksFor(3, 0).ledBy(5).places(5));
 
         assertThat(described(forecast))
@@ -267,7 +267,7 @@ class ForecastTest {
     }
 
     @Test
-    void windowIsAWaitAndNotTheEnd() {
+    void forecastWaitsForAWindowAndContinues() {
         Window night = new Window("0 2 * * *", Duration.ofHours(1), "UTC");
         Forecast forecast =
                 of(Scene.of(3).object("StatefulSet", State.OUTDATED).spec(spec -> spec.windows(List.of(night))));
@@ -279,7 +279,7 @@ class ForecastTest {
     }
 
     @Test
-    void budgetThatAllowsNothingEndsTheForecast() {
+    void exhaustedPdbEndsTheForecast() {
         Forecast forecast = of(Scene.of(3).object("StatefulSet", State.OUTDATED).budget("team", 0, 1, 2, 3));
 
         assertThat(forecast.ending()).isInstanceOfSatisfying(Ending.Held.class, held -> {
@@ -311,7 +311,7 @@ class ForecastTest {
     }
 
     @Test
-    void stepsAfterABudgetAreThoseOfAnOpenGate() {
+    void continuationAssumesThatThePdbAllowsEvictions() {
         Scene scene = Scene.of(3).object("StatefulSet", State.OUTDATED).budget("team", 0, 1, 2, 3);
 
         Continuation after = continued(scene, Requests.NONE).orElseThrow();
@@ -323,7 +323,7 @@ class ForecastTest {
     }
 
     @Test
-    void gatesThatFollowEachOtherAreAllNamed() {
+    void consecutiveGatesAreAllNamed() {
         Scene scene = Scene.of(3)
                 .object("StatefulSet", State.OUTDATED)
                 .budget("team", 0, 1, 2, 3)
@@ -355,7 +355,7 @@ class ForecastTest {
     }
 
     @Test
-    void downgradeIsRefusedWithoutAStep() {
+    void downgradeIsRejectedWithoutAStep() {
         Forecast forecast = of(Scene.of(3).spec(spec -> spec.version("3.8.6")));
 
         assertThat(forecast.steps()).isEmpty();

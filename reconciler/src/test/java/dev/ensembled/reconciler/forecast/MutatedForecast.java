@@ -6,13 +6,13 @@ import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import java.time.Instant;
 import java.util.function.UnaryOperator;
 
-/** A forecast whose model is wrong, so that tests can show that they detect this. */
+/** A forecast with a deliberately wrong model, to show that the tests detect one. */
 public final class MutatedForecast {
     private MutatedForecast() {}
 
-    /** The forecast with a change of what is observed after each step. */
+    /** Returns a forecast whose observation is altered after each step. */
     public static Forecast of(
-            StoredEnsemble accepted, Observed observed, Revision wanted, Instant now, UnaryOperator<Observed> change) {
-        return Forecast.of(accepted, observed, wanted, now, change);
+            StoredEnsemble accepted, Observed observed, Revision desiredRevision, Instant now, UnaryOperator<Observed> change) {
+        return Forecast.of(accepted, observed, desiredRevision, now, change);
     }
 }

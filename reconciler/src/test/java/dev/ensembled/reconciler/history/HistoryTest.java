@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Histories by sequences of cycles. */
+/** Builds histories from sequences of cycles. */
 class HistoryTest {
     private History history = History.EMPTY;
     private Instant now = Scene.NOW;
@@ -29,7 +29,7 @@ class HistoryTest {
     private long generation = 7;
 
     @Test
-    void aRestartEndsWhenTheMemberServesInAnotherInstance() {
+    void restartCompletesWhenTheMemberServesInANewInstance() {
         taken(rolling(), restart(2, false));
         seconds(2);
         waits(rolling().member(2).terminating().scene());
@@ -61,7 +61,7 @@ class HistoryTest {
     }
 
     @Test
-    void aMemberThatStillServesInTheSameInstanceIsNotBack() {
+    void restartIsRunningWhileTheOldInstanceServes() {
         taken(rolling(), restart(2, false));
         seconds(1);
         waits(rolling());
@@ -70,7 +70,7 @@ class HistoryTest {
     }
 
     @Test
-    void theRoleBeforeTheStepIsRecorded() {
+    void roleBeforeTheStepIsRecorded() {
         taken(Scene.of(3, 1).wanting("new"), restart(1, true));
         taken(Scene.of(3, 1).wanting("new"), restart(4, false));
         taken(
@@ -85,7 +85,7 @@ class HistoryTest {
     }
 
     @Test
-    void aStepOfAnEarlierDaemonEndsInTheSameWay() throws Exception {
+    void restartByAPreviousDaemonCompletesToo() throws Exception {
         taken(rolling(), restart(2, false));
 
         history = HistoryText.read(HistoryText.of(history));
@@ -99,7 +99,7 @@ class HistoryTest {
     }
 
     @Test
-    void aMemberThatIsRestartedAgainBeforeItIsBackSupersedesTheStep() {
+    void secondRestartSupersedesARunningOne() {
         taken(rolling(), restart(2, false));
         seconds(90);
         commit = "revert";
@@ -118,7 +118,7 @@ class HistoryTest {
     }
 
     @Test
-    void aMemberThatIsRemovedBeforeItIsBackSupersedesTheStep() {
+    void removalSupersedesARunningRestart() {
         taken(rolling(), restart(3, false));
         seconds(9);
         waits(Scene.of(2));
@@ -127,7 +127,7 @@ class HistoryTest {
     }
 
     @Test
-    void anyOtherStepHasEndedWhenItWasTaken() {
+    void otherStepsCompleteImmediately() {
         Step apply = new EnsembleStep.Apply(
                 List.of(new ObjectState("Service", "kafka", ObjectState.State.DRIFTED, List.of(), "")), 3, 1, true);
         taken(Scene.of(3), apply);
@@ -169,7 +169,7 @@ class HistoryTest {
     }
 
     @Test
-    void attemptsThatOneGateKeepsBlockingAreOneHold() {
+    void attemptsBlockedByTheSameGateFormOneHold() {
         held(rolling(), Gate.BUDGET, false);
         History once = history;
         for (int attempt = 0; attempt < 1000; attempt++) {
@@ -189,7 +189,7 @@ class HistoryTest {
     }
 
     @Test
-    void anotherGateBeginsAnotherHold() {
+    void differentGateStartsANewHold() {
         held(rolling(), Gate.WINDOW, false);
         seconds(60);
         held(rolling(), Gate.MEMBER_CRASHING, true);
@@ -211,7 +211,7 @@ class HistoryTest {
     }
 
     @Test
-    void aCommitIsDoneOnceAndLaterStepsAreRecordedUnderIt() {
+    void commitIsDoneOnceAndLaterStepsAreRecordedUnderIt() {
         taken(rolling(), restart(2, false));
         seconds(48);
         done(Scene.of(3).member(2).uid("other").scene());
@@ -232,7 +232,7 @@ class HistoryTest {
     }
 
     @Test
-    void theNextCommitEndsTheHoldOfThePreviousOne() {
+    void newCommitEndsThePreviousHold() {
         held(rolling(), Gate.APPROVAL, false);
         seconds(100);
         commit = "def";
@@ -247,7 +247,7 @@ class HistoryTest {
     }
 
     @Test
-    void aCommitKeepsWhatItChanged() {
+    void commitKeepsItsSpecChanges() {
         waits(rolling());
         changes = Optional.of(new RecordedChanges(List.of(new FieldChange("config.tickTime", "2000", "3000")), 0));
         commit = "def";
@@ -261,7 +261,7 @@ class HistoryTest {
     }
 
     @Test
-    void aSpecWithoutCommitIsRecordedByItsGeneration() {
+    void specWithoutACommitIsRecordedByItsGeneration() {
         commit = "";
         taken(rolling(), restart(2, false));
         generation++;
@@ -272,7 +272,7 @@ class HistoryTest {
     }
 
     @Test
-    void nothingIsClaimedOfAnEnsembleThatWasDoneBefore() {
+    void alreadySettledEnsembleGetsNoHistory() {
         done(Scene.of(3));
         waits(Scene.of(3));
 
@@ -280,7 +280,7 @@ class HistoryTest {
     }
 
     @Test
-    void aStaleStepAddsNothing() {
+    void staleStepAddsNothing() {
         taken(rolling(), restart(2, false));
         History before = history;
         stale(rolling());
@@ -303,7 +303,7 @@ class HistoryTest {
     }
 
     @Test
-    void theOldestCommitsAreDroppedWhole() {
+    void oldestCommitsAreDroppedWhole() {
         for (int push = 1; push <= 60; push++) {
             commit = "commit-" + push;
             generation++;
@@ -326,7 +326,7 @@ class HistoryTest {
     }
 
     @Test
-    void theTextStaysWithinItsLimit() {
+    void serializedHistoryStaysWithinItsLimit() {
         for (int push = 1; push <= 40; push++) {
             commit = "commit-" + push;
             generation++;
@@ -347,7 +347,7 @@ class HistoryTest {
     }
 
     @Test
-    void aSingleCommitIsBoundedToo() {
+    void singleCommitIsBoundedToo() {
         for (int step = 0; step < 500; step++) {
             taken(Scene.of(3), new EnsembleStep.Apply(List.of(), step, 1, true));
             seconds(1);

@@ -41,14 +41,14 @@ class HistoryTextTest {
             null)));
 
     @Test
-    void theTextIsJsonAndIsReadBack() throws Exception {
+    void historyRoundTripsThroughJson() throws Exception {
         assertThat(HistoryText.of(HISTORY)).isEqualTo(TEXT);
         assertThat(HistoryText.read(TEXT)).isEqualTo(HISTORY);
         assertThat(HistoryText.read(HistoryText.of(History.EMPTY))).isEqualTo(History.EMPTY);
     }
 
     @Test
-    void fieldsAndReasonsOfALaterVersionAreLeftOut() throws Exception {
+    void unknownFieldsAndReasonsAreIgnored() throws Exception {
         String later = TEXT.replace("\"JVM_CHANGED\"", "\"JVM_CHANGED\",\"MOON_ROSE\"")
                 .replace("\"generation\"", "\"mood\":{\"good\":true},\"generation\"");
 
@@ -70,14 +70,14 @@ class HistoryTextTest {
                 "|{\"version\":1,\"commits\":|, it is not a history",
                 "garbage, it is not a history"
             })
-    void aTextThatIsNoHistoryIsNamedAsSuch(String text, String cause) {
+    void invalidTextIsRejectedWithAReason(String text, String cause) {
         assertThatThrownBy(() -> HistoryText.read(text == null ? "" : text))
                 .isInstanceOf(UnreadableHistoryException.class)
                 .hasMessageContaining(cause);
     }
 
     @Test
-    void aTextThatIsFarTooLongIsNotParsed() {
+    void oversizedTextIsNotParsed() {
         String text = TEXT + " ".repeat(4 * History.MAX_BYTES);
 
         assertThatThrownBy(() -> HistoryText.read(text))

@@ -28,9 +28,9 @@ class RecordedChangesTest {
         assertThat(HistoryText.read(HistoryText.of(history))).isEqualTo(history);
     }
 
-    /** Whatever a commit changes, the history of the newest one is written. */
+    /** The newest commit must fit into the history, however much it changes. */
     @Test
-    void theLargestChangeFitsIntoAHistory() {
+    void largestChangeFitsIntoAHistory() {
         String longest = "\u20ac\"".repeat(5_000);
         RecordedChanges changes = RecordedChanges.of(IntStream.range(0, 33)
                 .mapToObj(field -> new SpecChange(field + longest, Optional.of(longest), Optional.of(longest)))

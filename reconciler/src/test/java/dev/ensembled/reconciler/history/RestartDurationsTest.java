@@ -16,7 +16,7 @@ class RestartDurationsTest {
     private final List<RecordedStep> steps = new ArrayList<>();
 
     @Test
-    void nothingIsExpectedWithoutACompletedRestart() {
+    void noEstimateWithoutACompletedRestart() {
         step("RestartingMember", "follower", 5, State.Running);
         step("RestartingMember", "follower", 500, State.Superseded);
         step("ReplacingMember", null, 5, State.Completed);
@@ -26,7 +26,7 @@ class RestartDurationsTest {
     }
 
     @Test
-    void theMedianIsExpectedSoThatOneSlowRestartDoesNotMatter() {
+    void estimateIsTheMedian() {
         restarts("follower", 4, 900, 6);
 
         assertThat(expected(Role.FOLLOWER)).contains(Duration.ofSeconds(6));
@@ -35,7 +35,7 @@ class RestartDurationsTest {
     }
 
     @Test
-    void aLeaderIsComparedWithLeadersIfThereAreThree() {
+    void leaderEstimateUsesLeaderRestartsIfThereAreThree() {
         restarts("follower", 4, 4, 4, 4);
         restarts("leader", 9, 9);
         assertThat(expected(Role.LEADER)).contains(Duration.ofSeconds(4));
@@ -47,7 +47,7 @@ class RestartDurationsTest {
     }
 
     @Test
-    void onlyTheLastTenCount() {
+    void onlyTheLastTenRestartsCount() {
         restarts("follower", 100, 100, 100, 100, 100, 100, 100, 100, 100, 100);
         restarts("follower", 3, 3, 3, 3, 3, 3, 3, 3, 3, 3);
 
@@ -55,7 +55,7 @@ class RestartDurationsTest {
     }
 
     @Test
-    void aRestartIsRecordedUnderTheKindThatIsLookedFor() {
+    void restartIsRecordedWithTheKindThatEstimatesUse() {
         MemberStep.Restart restart = new MemberStep.Restart(
                 1, Scene.of(3).observed().members().get(0).instance().orElseThrow(), true, List.of());
 

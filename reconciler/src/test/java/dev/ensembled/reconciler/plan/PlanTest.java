@@ -39,7 +39,7 @@ class PlanTest {
     }
 
     @Test
-    void restartsAreOrderedByTheCostOfAnAbsence() {
+    void restartsAreOrderedByImpact() {
         Plan plan = plan(Scene.of(5, 2)
                 .ledBy(1)
                 .wanting("new")

@@ -75,7 +75,7 @@ class EventsTest {
     }
 
     @Test
-    void passedSanityTestIsNoEvent() {
+    void passedSanityTestPublishesNoEvent() {
         assertThat(Events.ofStep(new DataStep.RunSanityTest(1, 2, "f"))).isEmpty();
     }
 
@@ -103,7 +103,7 @@ class EventsTest {
     }
 
     @Test
-    void refusalEventIsSentOnceEvenAfterAStall() {
+    void rejectionEventIsSentOnceEvenAfterAStall() {
         Decision refused = new Decision.Refused("why");
 
         assertThat(Events.ofDecision(after(new Decision.Stalled(Gate.MEMBER_DOWN, "x")), refused))

@@ -56,7 +56,7 @@ class StatusReportTest {
 
     @ParameterizedTest
     @CsvSource({"P3D,", "P1D,ExpiresSoon", "-PT1S,Expired"})
-    void certificateIsReportedWhenAFifthOfItsTimeIsLeft(Duration left, String reason) {
+    void certificateIsReportedWhenAFifthOfItsLifetimeIsLeft(Duration left, String reason) {
         EnsembleStatus status = first(Scene.of(3).certificateUntil(Scene.NOW.plus(left)));
 
         assertThat(status.condition("CertificateExpiring").map(Condition::reason))
@@ -108,7 +108,7 @@ class StatusReportTest {
         assertThat(Events.ofConditions(status, status)).isEmpty();
     }
 
-    /** A member was down from the beginning. */
+    /** A member has been down from the beginning. */
     @ParameterizedTest
     @CsvSource({"P1D, false", "P2D, true"})
     void firstBackupThatIsNeverMadeIsReported(Period notReady, boolean isOverdue) {
@@ -158,7 +158,7 @@ class StatusReportTest {
     @Test
     void statusShowsTheSmallestVolumeSizesInUse() {
         Scene scene = Scene.of(3);
-        // The third volume does not know its size yet, and no member uses the fourth
+        // The third volume has no capacity yet, and no member uses the fourth.
         scene.volume(Volume.of("data-kafka-0", "data", 1, 4 * GIB, 4 * GIB));
         scene.volume(Volume.of("data-kafka-1", "data", 2, 4 * GIB, 3 * GIB / 2));
         scene.volume(Volume.of("data-kafka-2", "data", 3, 4 * GIB, 0));
@@ -168,12 +168,12 @@ class StatusReportTest {
         EnsembleStatus status = first(scene);
 
         assertThat(status.volumes()).isEqualTo(new VolumeSizes("1536Mi", "2Gi"));
-        // While no volume is observed, the volumes stay in the status
+        // The sizes stay in the status while no volume is observed.
         assertThat(report(status, Scene.of(3), LATER).volumes()).isEqualTo(status.volumes());
     }
 
     @Test
-    void aStatusThatSaysNothingNewEqualsTheOneBefore() {
+    void unchangedStateGivesAnEqualStatus() {
         Scene scene = Scene.of(3);
         EnsembleStatus before = first(scene);
 
@@ -181,7 +181,7 @@ class StatusReportTest {
     }
 
     @Test
-    void clientWritesAreNoStatusChange() {
+    void clientWritesDoNotCountAsAStatusChange() {
         EnsembleStatus before = first(Scene.of(3));
         EnsembleStatus after = report(before, Scene.of(3).member(1).zxid(0x999).scene(), LATER);
 
@@ -207,14 +207,14 @@ class StatusReportTest {
     }
 
     @Test
-    void aServerThatMayNotStartWithoutDataHasNotCrashed() {
+    void serverWaitingForAPermitIsNotReportedAsCrashed() {
         EnsembleStatus status = first(Scene.of(3).member(2).refusing(Disk.BLANK).scene());
 
         assertThat(member(status, 2).role()).isEqualTo("not started");
     }
 
     @Test
-    void aGateKeepsTheTimeSinceWhichItIsClosedWhileItsReasonChanges() {
+    void gateKeepsItsTimestampWhenItsReasonChanges() {
         Scene scene = Scene.of(3).wanting("new");
         EnsembleStatus before = report(
                 EnsembleStatus.empty(), scene, new Decision.Wait(Gate.BUDGET, "one", Optional.empty()), Scene.NOW);
@@ -240,7 +240,7 @@ class StatusReportTest {
     }
 
     @Test
-    void zxidWithWhichALeaderBeginsIsNotKept() {
+    void newLeadersInitialZxidIsNotRecorded() {
         EnsembleStatus before = first(Scene.of(3).member(1).zxid(0x50000000aL).scene());
 
         EnsembleStatus led =
@@ -270,7 +270,7 @@ class StatusReportTest {
     }
 
     @Test
-    void podOfARemovedMemberDoesNotCountAsAMemberThatIsDown() {
+    void removedMembersPodDoesNotCountAsDown() {
         Scene scaledDown = Scene.of(3).place(4).starting().terminating().scene();
 
         assertThat(condition(first(scaledDown), "Available").message()).startsWith("3 of 3 members are serving");
@@ -315,7 +315,7 @@ class StatusReportTest {
         "stalled, False, False, True,  MemberDown",
         "refused, False, False, True,  Refused"
     })
-    void conditionsAreWhatKstatusReads(String state, String ready, String reconciling, String stalled, String reason) {
+    void conditionsFollowKstatus(String state, String ready, String reconciling, String stalled, String reason) {
         Decision decision =
                 switch (state) {
                     case "done" -> new Decision.Done();

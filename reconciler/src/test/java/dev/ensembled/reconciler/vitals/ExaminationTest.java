@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The findings in the status of an ensemble that is polled every 15 seconds. Member 2 is the one that suffers. */
+/** The findings in the status of an ensemble that is polled every 15 seconds. Member 2 is the one with the problem. */
 class ExaminationTest {
     private static final long MIB = 1 << 20;
     private static final Duration POLL = Duration.ofSeconds(15);
@@ -118,7 +118,7 @@ class ExaminationTest {
 
     @ParameterizedTest
     @EnumSource
-    void findingAppearsWithinAMinuteSurvivesARestartOfTheDaemonAndClearsByItself(VitalSign sign) {
+    void findingAppearsWithinAMinuteSurvivesADaemonRestartAndClears(VitalSign sign) {
         minutes(5);
         during(Duration.ofMinutes(1), () -> suffer(sign));
         assertThat(VitalSign.findingsIn(status)).extracting(Condition::type).containsExactly(sign.condition());
@@ -242,7 +242,7 @@ class ExaminationTest {
     }
 
     @Test
-    void heapIsJudgedByWhatTheServerRunsWithAndStaysReportedThroughTheOutage() {
+    void heapFindingUsesTheRunningHeapAndPersistsThroughAnOutage() {
         scene.spec(spec -> spec.heap("4Gi")).member(2).startedWith("-Xms1g -Xmx1g -Xmx128m -Dother=1");
         dataBytes = 110 * MIB;
         poll();
@@ -255,7 +255,7 @@ class ExaminationTest {
     }
 
     @Test
-    void largeWritesOfLongAgoRaiseNothingAfterARestartOfTheDaemon() {
+    void oldLargeWritesRaiseNothingAfterADaemonRestart() {
         write(1400, 1, 600_000);
         write(600, 1, 10);
         minutes(5);
@@ -293,7 +293,7 @@ class ExaminationTest {
     }
 
     @Test
-    void remediesRaiseTheResourcesThatTheSpecSetsItself() {
+    void remediesRaiseExplicitlySetResources() {
         EnsembleSpec spec = Specs.read(
                         Specs.with(
                                 """
@@ -350,7 +350,7 @@ class ExaminationTest {
     }
 
     @Test
-    void pathThatAClientChoseIsNoWarningOfTheServer() {
+    void clientPathIsNotMistakenForAServerWarning() {
         String warning = "fsync-ing the write ahead log in SyncThread:1 took 13002ms which will adversely effect";
 
         assertThat(DiskReport.parse("2026-12-26 [myid:] - WARN  [SyncThread:1:FileTxnLog@397] - " + warning
@@ -360,7 +360,7 @@ class ExaminationTest {
     }
 
     @Test
-    void reasonOfAFailureBeginsWithTheCauseRatherThanItsEffects() {
+    void failureReasonStartsWithTheCauseNotTheSymptom() {
         minutes(1);
         during(Duration.ofMinutes(1), () -> List.of(VitalSign.ELECTIONS, VitalSign.DISK)
                 .forEach(this::suffer));
@@ -377,7 +377,7 @@ class ExaminationTest {
     }
 
     @Test
-    void warningAboutTheFutureExplainsNoFailure() {
+    void earlyWarningIsNotGivenAsTheCauseOfAFailure() {
         scene.certificateUntil(Scene.NOW.plus(Duration.ofDays(1))).member(2).fullTo(81);
         suffer(VitalSign.ZXID);
         poll();
