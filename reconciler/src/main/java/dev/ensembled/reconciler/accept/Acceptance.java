@@ -75,7 +75,8 @@ public final class Acceptance {
                         verdict.change().id(), verdict.change().source().path()))
                 .toList();
         Map<EnsembleId, Violation> withLeftovers = removed.isEmpty() ? Map.of() : leftovers.find(removed);
-        RemovalConfirmation confirmation = new RemovalConfirmation(commit, storedById, verdicts, withLeftovers.keySet());
+        RemovalConfirmation confirmation =
+                new RemovalConfirmation(commit, storedById, verdicts, withLeftovers.keySet());
         withLeftovers.forEach((id, why) -> verdicts.computeIfPresent(id, (unused, verdict) -> verdict.held(why)));
         verdicts.replaceAll((id, verdict) -> undefined.postponed(confirmation.requireConfirmation(verdict)));
         return toResult(verdicts.values());
@@ -87,8 +88,8 @@ public final class Acceptance {
             verdict.renamed().ifPresent(found::remove);
         });
         List<Change> changes = new ArrayList<>();
-        found.forEach(
-                (id, file) -> accepted(file, Optional.ofNullable(storedById.get(id))).ifPresent(changes::add));
+        found.forEach((id, file) ->
+                accepted(file, Optional.ofNullable(storedById.get(id))).ifPresent(changes::add));
         verdicts.stream().map(Verdict::change).filter(this::differsFromStored).forEach(changes::add);
         changes.sort(Comparator.<Change, Boolean>comparing(change -> change instanceof Remove)
                 .thenComparing(Change::id));
@@ -98,7 +99,8 @@ public final class Acceptance {
 
     private boolean differsFromStored(Change change) {
         return change instanceof Remove
-                || !storedById.get(change.id())
+                || !storedById
+                        .get(change.id())
                         .source()
                         .filter(change.source()::equals)
                         .isPresent();
@@ -124,7 +126,11 @@ public final class Acceptance {
                 .flatMap(ensemble -> DataSettings.removed(
                         DataSettings.of(ensemble.spec()), file.resource().getSpec()));
         if (removedSetting.isPresent()) {
-            return held(file, before, "spec.config." + removedSetting.get(), SourceMessages.neededByData(removedSetting.get()));
+            return held(
+                    file,
+                    before,
+                    "spec.config." + removedSetting.get(),
+                    SourceMessages.neededByData(removedSetting.get()));
         }
         boolean sameSource = before.filter(commit.origin()::isOf).isPresent();
         boolean sameSpec = stored.isPresent()

@@ -62,13 +62,15 @@ final class RemovalConfirmation {
         SourceStatus before = before(change);
         boolean otherSource = isOfOtherSource(before);
         PendingRemoval removal = removal(before, change instanceof Remove);
-        boolean isConfirmed = storedById.get(change.id())
+        boolean isConfirmed = storedById
+                .get(change.id())
                 .requests()
                 .confirmedRemoval()
                 .filter(removal.commit()::equals)
                 .isPresent();
         boolean deletesOrphan = change instanceof Remove && hasState(before, SourceState.Orphaned);
-        boolean needsConfirmation = hasState(before, SourceState.RemovalPending) || deletesOrphan || removedCount > 1 || otherSource;
+        boolean needsConfirmation =
+                hasState(before, SourceState.RemovalPending) || deletesOrphan || removedCount > 1 || otherSource;
         // A deletion may fail after its state was stored. The retry needs no new confirmation.
         boolean alreadyStarted = hasState(before, SourceState.Removed);
         return !needsConfirmation || isConfirmed || alreadyStarted

@@ -66,7 +66,10 @@ final class RemovedEnsembles {
     }
 
     RemovedEnsembles(
-            Commit commit, ParsedCommit parsed, Map<EnsembleId, Found> found, Map<EnsembleId, StoredEnsemble> storedById) {
+            Commit commit,
+            ParsedCommit parsed,
+            Map<EnsembleId, Found> found,
+            Map<EnsembleId, StoredEnsemble> storedById) {
         this.commit = commit;
         this.parsed = parsed;
         this.found = found;
@@ -117,7 +120,8 @@ final class RemovedEnsembles {
     private Optional<Verdict> noEnsemble(StoredEnsemble stored, SourceStatus before) {
         String path = before.path();
         boolean hasContent = parsed.files().getOrDefault(path, false);
-        boolean defines = parsed.ensembles().stream().anyMatch(candidate -> candidate.path().equals(path));
+        boolean defines = parsed.ensembles().stream()
+                .anyMatch(candidate -> candidate.path().equals(path));
         return hasContent && !defines
                 ? Optional.of(Verdict.held(
                         stored.id(), before, new Violation(path, 1, 1, "", SourceMessages.noEnsemble(stored.id()))))
@@ -138,7 +142,8 @@ final class RemovedEnsembles {
                         && candidate.id().name().equals(stored.id().name()))
                 .filter(candidate -> isNew(candidate.id()))
                 .findFirst()
-                .map(candidate -> replaced(stored, before, candidate, SourceMessages.otherNamespace(stored.id(), candidate.id())));
+                .map(candidate -> replaced(
+                        stored, before, candidate, SourceMessages.otherNamespace(stored.id(), candidate.id())));
     }
 
     private Optional<Verdict> renamed(StoredEnsemble stored, SourceStatus before) {
@@ -151,8 +156,8 @@ final class RemovedEnsembles {
                         || candidate.id().name().equals(stored.id().name()))
                 .filter(candidate -> isNew(candidate.id()))
                 .findFirst()
-                .map(candidate ->
-                        replaced(stored, before, candidate, SourceMessages.renamed(stored.id(), before.path(), candidate.id())));
+                .map(candidate -> replaced(
+                        stored, before, candidate, SourceMessages.renamed(stored.id(), before.path(), candidate.id())));
     }
 
     /** Holds the ensemble, and rejects its replacement. */

@@ -26,7 +26,8 @@ final class SourceMessages {
         List<Violation> own =
                 all.stream().filter(violation -> violation.file().equals(path)).toList();
         List<Violation> relevant = own.isEmpty() ? all : own;
-        String listed = relevant.stream().limit(MAX_LISTED).map(Violation::toString).collect(Collectors.joining("; "));
+        String listed =
+                relevant.stream().limit(MAX_LISTED).map(Violation::toString).collect(Collectors.joining("; "));
         String rest = relevant.size() > MAX_LISTED ? "; and " + (relevant.size() - MAX_LISTED) + " more" : "";
         return "The last good spec stays in force until this is fixed: " + listed + rest;
     }

@@ -153,7 +153,8 @@ final class Reporter {
     EnsembleStatus fail(StoredEnsemble accepted, Optional<Observed> observed, Decision held, boolean repeated) {
         EnsembleStatus before = lastReported(accepted);
         Instant now = clock.instant();
-        EnsembleStatus status = observed.map(observation -> status(accepted, before, Desired.of(accepted), observation, held))
+        EnsembleStatus status = observed.map(
+                        observation -> status(accepted, before, Desired.of(accepted), observation, held))
                 .orElseGet(() -> StatusReport.unobserved(before, accepted.generation(), accepted.source(), held, now));
         boolean due = !now.isBefore(nextFailureReport.getOrDefault(accepted.id(), Instant.MIN));
         if (repeated && due) {

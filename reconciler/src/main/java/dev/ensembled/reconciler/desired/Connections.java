@@ -58,7 +58,11 @@ public final class Connections {
         }
         // The Service gets a new port immediately, but the servers only when they restart.
         Integer serverTlsPort = secure == null ? null : openTlsPort(members).orElse(secure);
-        return new Connection(connectString(service, plain), connectString(servers, plain), connectString(service, secure), connectString(servers, serverTlsPort));
+        return new Connection(
+                connectString(service, plain),
+                connectString(servers, plain),
+                connectString(service, secure),
+                connectString(servers, serverTlsPort));
     }
 
     /** Returns the TLS port that the leader reports. The leader is the last server to restart. */

@@ -51,7 +51,8 @@ public final class Drift {
         return List.copyOf(drift.differences);
     }
 
-    private void compareFields(String path, List<Difference.Step> steps, JsonNode desired, JsonNode live, boolean whole) {
+    private void compareFields(
+            String path, List<Difference.Step> steps, JsonNode desired, JsonNode live, boolean whole) {
         desired.properties().forEach(field -> {
             String name = field.getKey();
             List<Difference.Step> childSteps = append(steps, new Difference.Step(name, Optional.empty()));

@@ -107,8 +107,8 @@ public record ServerConfig(SortedMap<String, String> settings) {
 
     /** Adds settings, overriding existing ones. The lists of four-letter words are merged instead. */
     public static void putAll(Map<String, String> settings, Map<String, String> added) {
-        added.forEach((key, value) ->
-                settings.merge(key, value, (existing, next) -> key.equals(WHITELIST) ? mergeWords(existing, next) : next));
+        added.forEach((key, value) -> settings.merge(
+                key, value, (existing, next) -> key.equals(WHITELIST) ? mergeWords(existing, next) : next));
     }
 
     private static String mergeWords(String first, String second) {

@@ -41,7 +41,8 @@ final class ForecastBackups implements BackupJobs {
                 step.upgrade().orElse(null),
                 null,
                 step.stop().orElse(null));
-        backupStatus = new BackupStatus(List.of(backup), null, null, step.request().orElse(null));
+        backupStatus =
+                new BackupStatus(List.of(backup), null, null, step.request().orElse(null));
         return new Outcome.Applied();
     }
 

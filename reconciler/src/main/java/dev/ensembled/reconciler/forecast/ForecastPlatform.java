@@ -28,7 +28,8 @@ final class ForecastPlatform implements Platform, SanityTest {
     private final UnaryOperator<Observed> changedEffect;
     private Observed observed;
 
-    ForecastPlatform(Observed observed, Revision desiredRevision, ForecastClock clock, UnaryOperator<Observed> changedEffect) {
+    ForecastPlatform(
+            Observed observed, Revision desiredRevision, ForecastClock clock, UnaryOperator<Observed> changedEffect) {
         // A plan omits the steps that tighten and relax the PDB while members join.
         this.observed = observed.withBudgets(
                 observed.budgets().stream().map(Budget::withoutValue).toList());
@@ -72,7 +73,8 @@ final class ForecastPlatform implements Platform, SanityTest {
 
     @Override
     public Outcome act(Desired desired, Step.OfPlatform step) {
-        observed = changedEffect.apply(step.accept(new StepEffect(observed, desired, desiredRevision, clock.instant())));
+        observed =
+                changedEffect.apply(step.accept(new StepEffect(observed, desired, desiredRevision, clock.instant())));
         return new Outcome.Applied();
     }
 

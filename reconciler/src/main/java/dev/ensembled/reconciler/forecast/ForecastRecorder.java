@@ -88,7 +88,8 @@ final class ForecastRecorder implements Decision.Visitor<Optional<Ending>> {
     }
 
     private OptionalInt margin(Step step) {
-        Optional<Integer> restarting = step.affectedMember().filter(id -> step.kind().restartsMember());
+        Optional<Integer> restarting =
+                step.affectedMember().filter(id -> step.kind().restartsMember());
         return Membership.newest(before.members().stream().map(Member::server))
                 .map(committed -> OptionalInt.of(Quorum.of(committed)
                         .margin(before.members().stream()

@@ -51,11 +51,13 @@ record StepEffect(Observed observed, Desired desired, Revision desiredRevision, 
         int replicas = Math.max(step.replicas(), observed.replicas().count());
         Optional<Unreleased> unreleased = observed.revisions().unreleased();
         boolean keepsTemplate = unreleased.isPresent() && !step.releases();
-        Revision target = observed.target()
-                .filter(present -> keepsTemplate)
-                .orElseGet(() -> WantedRevision.of(desired, observed, desiredRevision).now());
-        List<ObjectState> objects =
-                unreleased.filter(pending -> !keepsTemplate).map(Unreleased::objects).orElse(observed.objects());
+        Revision target = observed.target().filter(present -> keepsTemplate).orElseGet(() -> WantedRevision.of(
+                        desired, observed, desiredRevision)
+                .now());
+        List<ObjectState> objects = unreleased
+                .filter(pending -> !keepsTemplate)
+                .map(Unreleased::objects)
+                .orElse(observed.objects());
         List<Member> members = new ArrayList<>(observed.members());
         for (int ordinal = 0; ordinal < replicas; ordinal++) {
             createInstance(members, desired.firstId() + ordinal, target);
@@ -212,8 +214,8 @@ record StepEffect(Observed observed, Desired desired, Revision desiredRevision, 
                         .filter(this::isKept)
                         .map(volume -> volume.from(Origin.FORMER))
                         .toList());
-        return recreated.withRevisions(Revisions.released(
-                Optional.of(WantedRevision.of(desired, recreated, desiredRevision).now())));
+        return recreated.withRevisions(Revisions.released(Optional.of(
+                WantedRevision.of(desired, recreated, desiredRevision).now())));
     }
 
     @Override

@@ -48,6 +48,7 @@ record Observation(Map<Integer, Server> servers) {
 
     /** The leader's counts of synced followers, synced observers and learners. */
     Optional<String> counted() {
-        return leader().map(leader -> leader.syncedFollowers() + " " + leader.syncedObservers() + " " + leader.learners());
+        return leader().map(
+                        leader -> leader.syncedFollowers() + " " + leader.syncedObservers() + " " + leader.learners());
     }
 }

@@ -124,7 +124,13 @@ abstract class StartScriptFixture {
     void start(String host) throws IOException {
         List<String> script = List.of("bash", at("config/start.sh"));
         List<String> prepared = List.of(
-                "unshare", "--user", "--map-root-user", "--mount", "bash", "-c", setupCommands + "exec bash config/start.sh");
+                "unshare",
+                "--user",
+                "--map-root-user",
+                "--mount",
+                "bash",
+                "-c",
+                setupCommands + "exec bash config/start.sh");
         ProcessBuilder builder = new ProcessBuilder(setupCommands.isEmpty() ? script : prepared)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)

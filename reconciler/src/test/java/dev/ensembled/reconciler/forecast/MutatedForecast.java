@@ -12,7 +12,11 @@ public final class MutatedForecast {
 
     /** Returns a forecast whose observation is altered after each step. */
     public static Forecast of(
-            StoredEnsemble accepted, Observed observed, Revision desiredRevision, Instant now, UnaryOperator<Observed> change) {
+            StoredEnsemble accepted,
+            Observed observed,
+            Revision desiredRevision,
+            Instant now,
+            UnaryOperator<Observed> change) {
         return Forecast.of(accepted, observed, desiredRevision, now, change);
     }
 }

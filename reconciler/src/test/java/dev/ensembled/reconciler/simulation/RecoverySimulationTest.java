@@ -55,7 +55,9 @@ class RecoverySimulationTest {
         String trace;
         int boundary = 0;
         do {
-            trace = run(new Event(REQUESTED_AT, EventType.KILL_DAEMON_AT_BOUNDARY, ++boundary, 0), recover(REQUESTED_AT, 3));
+            trace = run(
+                    new Event(REQUESTED_AT, EventType.KILL_DAEMON_AT_BOUNDARY, ++boundary, 0),
+                    recover(REQUESTED_AT, 3));
             assertThat(trace).as("boundary %d", boundary).contains(KILLED).containsSubsequence(OTHERS, SURVIVOR, DONE);
         } while (trace.indexOf(KILLED) < trace.lastIndexOf(DONE));
         assertThat(boundary).isGreaterThan(30);
@@ -67,7 +69,8 @@ class RecoverySimulationTest {
         String trace;
         int boundary = 0;
         do {
-            trace = run(new Event(REQUESTED_AT, EventType.KILL_DAEMON_AND_CANCEL, ++boundary, 0), recover(REQUESTED_AT, 3));
+            trace = run(
+                    new Event(REQUESTED_AT, EventType.KILL_DAEMON_AND_CANCEL, ++boundary, 0), recover(REQUESTED_AT, 3));
             assertThat(trace.contains(DONE)).as(trace).isEqualTo(trace.contains(OTHERS));
             filled.add(trace.contains(OTHERS));
         } while (!trace.contains(OTHERS) || trace.indexOf(KILLED) < trace.indexOf(OTHERS));
@@ -84,7 +87,8 @@ class RecoverySimulationTest {
 
     @Test
     void firstLeaderThatCommitsNothingIsReplacedAlthoughAVoterCannotJoinIt() {
-        String trace = run(new Event(REQUESTED_AT, EventType.STOP_FIRST_LEADER_COMMITS, 0, 0), recover(REQUESTED_AT, 3));
+        String trace =
+                run(new Event(REQUESTED_AT, EventType.STOP_FIRST_LEADER_COMMITS, 0, 0), recover(REQUESTED_AT, 3));
 
         assertThat(trace)
                 .containsSubsequence(

@@ -180,8 +180,8 @@ class StopSimulationTest {
 
     @Test
     void lostStatusReleasesNothingAtTheStart() {
-        String trace =
-                run(STOP, at(WHILE_STOPPED, PUSH_UNPULLABLE_IMAGE), at(START.at() - 1, EventType.RECREATE_RESOURCE), START);
+        String trace = run(
+                STOP, at(WHILE_STOPPED, PUSH_UNPULLABLE_IMAGE), at(START.at() - 1, EventType.RECREATE_RESOURCE), START);
 
         assertThat(trace).containsOnlyOnce(CREATED + " 3.9.4/missing:1");
     }

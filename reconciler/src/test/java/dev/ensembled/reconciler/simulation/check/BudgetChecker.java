@@ -37,8 +37,8 @@ public final class BudgetChecker {
 
     public BudgetChecker(ModelCluster cluster, History history) {
         this.cluster = cluster;
-        this.protectsQuorum =
-                history.voters() >= 3 && history.events().stream().allMatch(event -> BENIGN_EVENTS.contains(event.type()));
+        this.protectsQuorum = history.voters() >= 3
+                && history.events().stream().allMatch(event -> BENIGN_EVENTS.contains(event.type()));
     }
 
     /** A drain must not evict one of two voters while the third is rejoining. */

@@ -147,8 +147,7 @@ public final class ModelCluster {
     /** A duration that depends only on the seed, its purpose, the member and the incarnation of its pod. */
     long delay(String purpose, ModelMember member, long min, long max) {
         long mixed = seed * 31 + purpose.hashCode();
-        return min
-                + new SplittableRandom(mixed * 31 + member.id * 1009L + member.incarnation).nextLong(max - min + 1);
+        return min + new SplittableRandom(mixed * 31 + member.id * 1009L + member.incarnation).nextLong(max - min + 1);
     }
 
     public void trace(String message) {

@@ -43,7 +43,9 @@ public final class ObservationBuilder {
         boolean isUnreleased = !released.equals(desiredTemplate);
         Optional<Unreleased> unreleased = isUnreleased
                 ? Optional.of(Unreleased.of(
-                        desiredTemplate.aspects(), members, snapshot.objects(desiredTemplate, replicas, maxUnavailable, lags)))
+                        desiredTemplate.aspects(),
+                        members,
+                        snapshot.objects(desiredTemplate, replicas, maxUnavailable, lags)))
                 : Optional.empty();
         Optional<Revision> fallback = members.stream()
                 .flatMap(member -> member.instance().stream())

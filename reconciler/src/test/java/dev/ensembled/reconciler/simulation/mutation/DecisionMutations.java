@@ -86,7 +86,8 @@ final class DecisionMutations {
         return observed.volumes().stream()
                 .filter(volume -> volume.capacityBytes() > desiredBytes)
                 .findFirst()
-                .<Decision>map(volume -> new Decision.Act(new EnsembleStep.Expand(volume, desiredBytes), "the size differs"))
+                .<Decision>map(
+                        volume -> new Decision.Act(new EnsembleStep.Expand(volume, desiredBytes), "the size differs"))
                 .orElseGet(() -> Rollout.next(desired, observed, now));
     }
 

@@ -82,7 +82,8 @@ final class SourceMutations {
 
     private static boolean isDeletable(Change change, Collection<StoredEnsemble> stored) {
         return stored.stream()
-                .anyMatch(ensemble -> ensemble.id().equals(change.id()) && ensemble.spec().deletionPolicy() == DeletionPolicy.Delete);
+                .anyMatch(ensemble ->
+                        ensemble.id().equals(change.id()) && ensemble.spec().deletionPolicy() == DeletionPolicy.Delete);
     }
 
     private static ParsedCommit withoutInvalidDocuments(ParsedCommit parsed) {
