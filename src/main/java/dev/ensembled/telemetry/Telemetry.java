@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.eclipse.microprofile.config.Config;
 
-/** Connects everybody who is told what the cycles do and change. */
+/** Connects the log, notifications, metrics and traces to the reconcile cycles. */
 @Singleton
 public class Telemetry implements AutoCloseable {
     private final Listeners<ProgressListener> listeners = new Listeners<>();
@@ -30,7 +30,10 @@ public class Telemetry implements AutoCloseable {
     private final Notifier notifier;
     private Optional<TracedRollouts> traces = Optional.empty();
 
-    /** Takes the registry that is scraped, since the composite registry of Quarkus would keep each meter of each ensemble a second time. */
+    /**
+     * Takes the Prometheus registry itself, because Quarkus's composite registry would keep a second copy of every
+     * meter.
+     */
     Telemetry(Config config, PrometheusMeterRegistry registry, DaemonMetrics metrics, Notifier notifier) {
         this.config = config;
         this.registry = registry;
@@ -39,14 +42,14 @@ public class Telemetry implements AutoCloseable {
     }
 
     /**
-     * Tells from now on what happens.
+     * Registers the listeners with the driver.
      *
-     * @param apiRequests how many requests were sent to the API server, by HTTP method
+     * @param apiRequests the number of requests sent to the API server, by HTTP method
      */
     public void start(Driver driver, Supplier<Map<String, Long>> apiRequests) {
         Clock clock = Clock.systemUTC();
         traces = TracedRollouts.export(config, clock);
-        // Before the log, so that a rollout has its trace before its first line is written
+        // Added before the log, so that a rollout's first log line already has the trace id
         traces.ifPresent(listeners::add);
         listeners.add(new RolloutLog(ensemble -> traces.flatMap(traced -> traced.traceId(ensemble))));
         listeners.add(new RolloutNotifications(notifier, clock));
@@ -56,7 +59,7 @@ public class Telemetry implements AutoCloseable {
         driver.listen(new ProgressTracker(listeners::tell));
     }
 
-    /** Sends what waits, as far as its receivers take it at once. */
+    /** Flushes pending telemetry, without waiting for slow receivers. */
     @Override
     public void close() {
         listeners.close();

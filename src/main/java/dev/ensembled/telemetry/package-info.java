@@ -1,5 +1,5 @@
 /**
- * Tells people and programs what changes: {@code progress} derives it, and each of the other sub-packages tells it to somebody
- * else. Decides nothing, and keeps nothing when the process ends.
+ * Reports what changes. {@code progress} derives the changes, and the other sub-packages turn them into logs,
+ * notifications, metrics and traces. No decision depends on this package, and it persists nothing.
  */
 package dev.ensembled.telemetry;

@@ -15,9 +15,9 @@ import org.jboss.logmanager.ExtLogRecord;
 import org.jboss.logmanager.ExtLogRecord.FormatStyle;
 
 /**
- * Removes secrets from every log record, including those of libraries, which log addresses and answers of servers too. Writes each
- * message as one line, whatever it quotes: the name of a file or the answer of a server must not look like a separate log line.
- * Lets every record through. The log settings refer to this filter by its name.
+ * Redacts secrets from every log record, including those of libraries, which also log URLs and server responses. Each
+ * message is written as one line, so that a quoted file name or response cannot pass for a separate log line. The
+ * filter never drops a record. The log configuration refers to it by name.
  */
 @LoggingFilter(name = "redaction")
 public final class LogRedaction implements Filter {
@@ -36,7 +36,8 @@ public final class LogRedaction implements Filter {
     /**
      * Creates the filter.
      *
-     * @param json whether lines are JSON objects: then keys and values are fields, and not part of the message
+     * @param json whether lines are JSON objects, in which case keys and values are fields instead of part of the
+     *     message
      */
     public LogRedaction(@ConfigProperty(name = "ensembled.log.json", defaultValue = "false") boolean json) {
         this.json = json;
@@ -44,35 +45,35 @@ public final class LogRedaction implements Filter {
 
     @Override
     public boolean isLoggable(LogRecord entry) {
-        withFields(entry);
-        withOneLine(entry);
+        redactFields(entry);
+        forceSingleLine(entry);
         String text = MESSAGE.format(entry);
-        String shown = Redaction.text(text);
-        Optional<String> trace = Optional.ofNullable(entry.getThrown()).map(LogRedaction::written);
-        Optional<String> shownTrace = trace.map(Redaction::text);
-        if (!trace.equals(shownTrace)) {
+        String redacted = Redaction.text(text);
+        Optional<String> trace = Optional.ofNullable(entry.getThrown()).map(LogRedaction::stackTrace);
+        Optional<String> redactedTrace = trace.map(Redaction::text);
+        if (!trace.equals(redactedTrace)) {
             entry.setThrown(null);
-            rewrite(entry, shown + "\n" + shownTrace.get());
-        } else if (!shown.equals(text)) {
-            rewrite(entry, shown);
+            rewrite(entry, redacted + "\n" + redactedTrace.get());
+        } else if (!redacted.equals(text)) {
+            rewrite(entry, redacted);
         }
         return true;
     }
 
-    /** Each value is a field of its own, without secrets, before the whole text is looked at. */
-    private void withFields(LogRecord entry) {
+    /** Redacts each value of a structured entry separately, and stores it as a field. */
+    private void redactFields(LogRecord entry) {
         Object[] parameters = entry.getParameters();
-        if (entry instanceof ExtLogRecord own
+        if (entry instanceof ExtLogRecord extended
                 && parameters != null
                 && parameters.length == 1
                 && parameters[0] instanceof LogEntry line) {
-            LogEntry shown = line.map(value -> SafeText.of(Redaction.text(value)));
-            shown.fields().forEach(own::putMdc);
-            rewrite(entry, json ? shown.message() : shown.toString());
+            LogEntry redacted = line.map(value -> SafeText.of(Redaction.text(value)));
+            redacted.fields().forEach(extended::putMdc);
+            rewrite(entry, json ? redacted.message() : redacted.toString());
         }
     }
 
-    private static void withOneLine(LogRecord entry) {
+    private static void forceSingleLine(LogRecord entry) {
         String message = entry instanceof ExtLogRecord ? MESSAGE.format(entry) : null;
         if (message != null && !SafeText.of(message).equals(message)) {
             rewrite(entry, SafeText.of(message));
@@ -82,7 +83,7 @@ public final class LogRedaction implements Filter {
         }
     }
 
-    /** Replaces only an exception that has a message of several lines, or a cause with one. */
+    /** Returns the exception unchanged unless it, or one of its causes, has a multi-line message. */
     private static Throwable withOneLineMessages(Throwable thrown, int depth) {
         boolean last = thrown.getCause() == null || depth > MAX_DEPTH;
         Throwable cause = last ? thrown.getCause() : withOneLineMessages(thrown.getCause(), depth + 1);
@@ -93,18 +94,18 @@ public final class LogRedaction implements Filter {
     }
 
     private static void rewrite(LogRecord entry, String text) {
-        if (entry instanceof ExtLogRecord own) {
-            own.setMessage(text, FormatStyle.NO_FORMAT);
+        if (entry instanceof ExtLogRecord extended) {
+            extended.setMessage(text, FormatStyle.NO_FORMAT);
         } else {
             entry.setMessage(text);
         }
         entry.setParameters(null);
     }
 
-    private static String written(Throwable thrown) {
-        StringWriter written = new StringWriter();
-        thrown.printStackTrace(new PrintWriter(written, true));
-        return written.toString();
+    private static String stackTrace(Throwable thrown) {
+        StringWriter stackTrace = new StringWriter();
+        thrown.printStackTrace(new PrintWriter(stackTrace, true));
+        return stackTrace.toString();
     }
 
     /** An exception that is printed under the name of the original one. */

@@ -19,7 +19,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jboss.logging.Logger;
 
-/** Writes each change as one line; docs/log.md lists the lines. */
+/** Logs one line for each change; docs/log.md lists the lines. */
 public final class RolloutLog implements ProgressListener {
     private static final Logger LOG = Logger.getLogger("dev.ensembled.rollout");
 
@@ -54,7 +54,7 @@ public final class RolloutLog implements ProgressListener {
     @Override
     public void stepTried(Subject subject, Attempt attempt, Optional<String> role) {
         String reasons = attempt.step().reasons().stream().map(Enum::name).collect(Collectors.joining(","));
-        LogEntry tried = entry(attempt.outcome().isApplied() ? "step taken" : "step not taken", subject)
+        LogEntry line = entry(attempt.outcome().isApplied() ? "step taken" : "step not taken", subject)
                 .with(LogKey.STEP, attempt.step().kind().name())
                 .with(LogKey.WHAT, attempt.step().describe())
                 .with(LogKey.MEMBER, attempt.step().affectedMember())
@@ -63,7 +63,7 @@ public final class RolloutLog implements ProgressListener {
                 .with(
                         LogKey.MS,
                         Duration.between(attempt.began(), attempt.ended()).toMillis());
-        attempt.outcome().accept(new WithOutcome(tried, attempt.reason())).info(LOG);
+        attempt.outcome().accept(new WithOutcome(line, attempt.reason())).info(LOG);
     }
 
     @Override
@@ -84,7 +84,7 @@ public final class RolloutLog implements ProgressListener {
     public void gateClosed(Subject subject, ClosedGate gate, Optional<ClosedGate> before) {
         entry(before.isEmpty() ? "gate closed" : "gate changed", subject)
                 .with(LogKey.GATE, gate.gate())
-                .with(LogKey.BEFORE, before.map(ClosedGate::gate).filter(one -> one != gate.gate()))
+                .with(LogKey.BEFORE, before.map(ClosedGate::gate).filter(previous -> previous != gate.gate()))
                 .with(LogKey.CLASS, gate.stalled() ? "stalled" : "wait")
                 .with(LogKey.OPENS, gate.gate().waitsFor().name().toLowerCase(Locale.ROOT))
                 .with(LogKey.REASON, gate.reason())
@@ -170,11 +170,11 @@ public final class RolloutLog implements ProgressListener {
         return LogEntry.of(message).with(LogKey.ENSEMBLE, subject.ensemble()).with(LogKey.COMMIT, subject.commit());
     }
 
-    /** A line about a step, with how the step ended, and why: of the outcome where it says so, else of the decision. */
-    private record WithOutcome(LogEntry entry, String decided) implements Outcome.Visitor<LogEntry> {
+    /** Adds a step's outcome and reason to a log entry. An applied step gets the reason of the decision. */
+    private record WithOutcome(LogEntry entry, String decisionReason) implements Outcome.Visitor<LogEntry> {
         @Override
         public LogEntry visit(Outcome.Applied outcome) {
-            return with(outcome, decided);
+            return with(outcome, decisionReason);
         }
 
         @Override

@@ -1,2 +1,2 @@
-/** Writes what happens to ensembles to the log: one line for each change, and none while nothing changes. */
+/** Logs what happens to ensembles: one line for each change, and nothing in between. */
 package dev.ensembled.telemetry.log;

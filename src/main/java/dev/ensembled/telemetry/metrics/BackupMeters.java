@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
-/** The meters of the backups of one ensemble, from the first status that has any until it has none. */
+/** The backup meters of one ensemble. They are registered only while its status has a backup section. */
 final class BackupMeters {
     private final Tags tags;
     private final MeterRegistry registry;
@@ -26,7 +26,7 @@ final class BackupMeters {
         this.registry = registry;
     }
 
-    void seen(EnsembleStatus status) {
+    void update(EnsembleStatus status) {
         latest = status;
         if (status.backup() == null) {
             remove();
@@ -36,13 +36,13 @@ final class BackupMeters {
     }
 
     private void register() {
-        ofNewest(
+        newestBackupGauge(
                 "ensembled.backup.last.success.timestamp",
                 "seconds",
                 "When the newest backup began, as Unix time.",
                 newest -> newest.instant().getEpochSecond());
-        ofNewest("ensembled.backup.size", "bytes", "Size of the newest backup.", Backup::bytes);
-        ofNewest("ensembled.backup.duration", "seconds", "How long the newest backup took.", Backup::seconds);
+        newestBackupGauge("ensembled.backup.size", "bytes", "Size of the newest backup.", Backup::bytes);
+        newestBackupGauge("ensembled.backup.duration", "seconds", "How long the newest backup took.", Backup::seconds);
         gauge(
                 "ensembled.backup.failures",
                 null,
@@ -63,7 +63,7 @@ final class BackupMeters {
                         : 0);
     }
 
-    private void ofNewest(String name, String unit, String description, Function<Backup, Long> value) {
+    private void newestBackupGauge(String name, String unit, String description, Function<Backup, Long> value) {
         gauge(name, unit, description, status -> Optional.ofNullable(status.backup())
                 .flatMap(BackupStatus::newest)
                 .map(value)

@@ -9,9 +9,9 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Counts cycles, and shows the latest result of each ensemble while it exists. Thread-safe. */
+/** Times the reconcile cycles, and exposes the latest result of each existing ensemble. Thread-safe. */
 public final class CycleMetrics implements Driver.Listener {
-    /** From a cycle that finds nothing to do, to the deadline of the slowest step. */
+    /** The buckets range from a no-op cycle to the timeout of the slowest step. */
     private static final Duration[] BUCKETS = {
         Duration.ofMillis(10),
         Duration.ofMillis(50),
@@ -28,7 +28,7 @@ public final class CycleMetrics implements Driver.Listener {
     private final Timer successful;
     private final Timer failed;
 
-    /** Registers the meters of all ensembles together. */
+    /** Registers the meters that all ensembles share. */
     public CycleMetrics(MeterRegistry registry) {
         this.registry = registry;
         this.successful = timer("success");
@@ -46,19 +46,19 @@ public final class CycleMetrics implements Driver.Listener {
     @Override
     public void seen(EnsembleId id, ReconcileResult latest) {
         (latest.failure().isEmpty() ? successful : failed).record(latest.took());
-        EnsembleMeters before = ensembles.get(id);
-        if (before == null) {
+        EnsembleMeters meters = ensembles.get(id);
+        if (meters == null) {
             ensembles.put(id, new EnsembleMeters(id, latest, registry));
         } else {
-            before.seen(latest);
+            meters.update(latest);
         }
     }
 
     @Override
     public void gone(EnsembleId id) {
-        EnsembleMeters last = ensembles.remove(id);
-        if (last != null) {
-            last.remove();
+        EnsembleMeters meters = ensembles.remove(id);
+        if (meters != null) {
+            meters.remove();
         }
     }
 }

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-/** The meters of the parts of the daemon: their queues, and the Git sources. */
+/** The meters of the daemon itself: its queues and its Git sources. */
 @Singleton
 public class DaemonMetrics {
     private static final double MILLIS = 1000;
@@ -48,10 +48,10 @@ public class DaemonMetrics {
     /**
      * Registers the meters.
      *
-     * @param apiRequests how many requests were sent to the API server, by HTTP method
+     * @param apiRequests the number of requests sent to the API server, by HTTP method
      */
     public void register(Supplier<Map<String, Long>> apiRequests) {
-        queues();
+        registerQueues();
         apiRequests.get().keySet().forEach(method -> FunctionCounter.builder(
                         "ensembled.kubernetes.requests",
                         this,
@@ -59,10 +59,10 @@ public class DaemonMetrics {
                 .description("Requests to the API server; a watch counts once.")
                 .tag("method", method)
                 .register(registry));
-        sources.names().forEach(this::source);
+        sources.names().forEach(this::registerSource);
     }
 
-    private void queues() {
+    private void registerQueues() {
         Gauge.builder("ensembled.leader", leadership, each -> each.mayAct() && driver.leads() ? 1 : 0)
                 .description("1 if this replica leads and has begun to act, otherwise 0.")
                 .register(registry);
@@ -93,7 +93,7 @@ public class DaemonMetrics {
                 .register(registry));
     }
 
-    private void source(String name) {
+    private void registerSource(String name) {
         Tags tags = Tags.of("source", name);
         fetches(name, tags.and("result", "success"), Fetches::successful);
         fetches(name, tags.and("result", "failure"), Fetches::failed);

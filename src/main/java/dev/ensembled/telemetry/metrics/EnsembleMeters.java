@@ -27,8 +27,8 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /**
- * The meters of one ensemble that show its latest result, from its first cycle until it is gone. A result is given by one thread
- * at a time, and read by the threads that answer a scrape.
+ * The meters that expose the latest result of one ensemble, from its first cycle until it is removed. One thread at a
+ * time updates the result; the scrape threads read it.
  */
 final class EnsembleMeters {
     /** The low half of a zxid counts the transactions of one leader; the high half is the epoch of that leader. */
@@ -55,8 +55,8 @@ final class EnsembleMeters {
     private final Counter leaderChanges;
     private final BackupMeters backups;
     private volatile ReconcileResult latest;
-    private Map<Integer, String> shown = Map.of();
-    private List<CertificateInUse> shownCertificates = List.of();
+    private Map<Integer, String> publishedRoles = Map.of();
+    private List<CertificateInUse> publishedCertificates = List.of();
     private Optional<Integer> leader = Optional.empty();
 
     EnsembleMeters(EnsembleId id, ReconcileResult first, MeterRegistry registry) {
@@ -132,47 +132,47 @@ final class EnsembleMeters {
                 .tags(tags)
                 .register(registry);
         backups = new BackupMeters(tags, registry);
-        seen(first);
+        update(first);
     }
 
-    void seen(ReconcileResult result) {
+    void update(ReconcileResult result) {
         latest = result;
         if (result.failure().isEmpty()) {
-            result.result().ifPresent(this::seen);
+            result.result().ifPresent(this::update);
         }
     }
 
-    private void seen(ReconcileCycle.Result result) {
-        backups.seen(result.status());
-        Map<Integer, String> now = new TreeMap<>();
+    private void update(ReconcileCycle.Result result) {
+        backups.update(result.status());
+        Map<Integer, String> currentRoles = new TreeMap<>();
         for (Member member : result.observed().members()) {
-            member.server().serving().ifPresent(serving -> now.put(member.id(), serving.describe()));
+            member.server().serving().ifPresent(serving -> currentRoles.put(member.id(), serving.describe()));
         }
-        Optional<Integer> leads = result.observed().leader().map(Member::id);
-        if (leads.isPresent()) {
-            if (leader.isPresent() && !leader.equals(leads)) {
+        Optional<Integer> currentLeader = result.observed().leader().map(Member::id);
+        if (currentLeader.isPresent()) {
+            if (leader.isPresent() && !leader.equals(currentLeader)) {
                 leaderChanges.increment();
             }
-            leader = leads;
+            leader = currentLeader;
         }
-        if (!result.observed().certificates().equals(shownCertificates)) {
-            shownCertificates = result.observed().certificates();
+        if (!result.observed().certificates().equals(publishedCertificates)) {
+            publishedCertificates = result.observed().certificates();
             certificates.register(
-                    shownCertificates.stream()
-                            .map(one -> MultiGauge.Row.of(Tags.of("use", one.use()), seconds(one.expires())))
+                    publishedCertificates.stream()
+                            .map(row -> MultiGauge.Row.of(Tags.of("use", row.use()), seconds(row.expires())))
                             .toList(),
                     true);
         }
-        if (!now.equals(shown)) {
-            shown = now;
+        if (!currentRoles.equals(publishedRoles)) {
+            publishedRoles = currentRoles;
             roles.register(
-                    now.entrySet().stream()
-                            .map(one -> MultiGauge.Row.of(member(one.getKey()).and("role", one.getValue()), () -> 1))
+                    currentRoles.entrySet().stream()
+                            .map(row -> MultiGauge.Row.of(member(row.getKey()).and("role", row.getValue()), () -> 1))
                             .toList(),
                     true);
             lags.register(
-                    now.keySet().stream()
-                            .map(one -> MultiGauge.Row.of(member(one), () -> lag(one)))
+                    currentRoles.keySet().stream()
+                            .map(row -> MultiGauge.Row.of(member(row), () -> lag(row)))
                             .toList(),
                     true);
         }
@@ -207,16 +207,17 @@ final class EnsembleMeters {
         return Tags.of("member", Integer.toString(id));
     }
 
-    /** Not a number while there is no leader, or the member has not processed a transaction of this leader's epoch. */
+    /** Returns NaN while there is no leader, or while the member has no transaction from the leader's epoch. */
     private double lag(int member) {
-        Optional<Observed> seen = latest.result().map(ReconcileCycle.Result::observed);
-        Optional<Long> ahead = seen.flatMap(Observed::leader).flatMap(EnsembleMeters::zxid);
-        Optional<Long> reached = seen.flatMap(observed -> observed.members().stream()
+        Optional<Observed> observation = latest.result().map(ReconcileCycle.Result::observed);
+        Optional<Long> leaderZxid = observation.flatMap(Observed::leader).flatMap(EnsembleMeters::zxid);
+        Optional<Long> memberZxid = observation
+                .flatMap(observed -> observed.members().stream()
                         .filter(each -> each.id() == member)
                         .findFirst())
                 .flatMap(EnsembleMeters::zxid);
-        return ahead.isPresent() && reached.isPresent() && epoch(ahead.get()) == epoch(reached.get())
-                ? Math.max(0, ahead.get() - reached.get())
+        return leaderZxid.isPresent() && memberZxid.isPresent() && epoch(leaderZxid.get()) == epoch(memberZxid.get())
+                ? Math.max(0, leaderZxid.get() - memberZxid.get())
                 : Double.NaN;
     }
 

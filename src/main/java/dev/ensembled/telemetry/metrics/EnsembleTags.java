@@ -4,8 +4,8 @@ import dev.ensembled.reconciler.spec.model.EnsembleId;
 import io.micrometer.core.instrument.Tags;
 
 /**
- * The labels of an ensemble. Its namespace is not in the label {@code namespace}, which a scrape configuration usually sets to
- * that of the daemon.
+ * The labels of an ensemble. The label {@code namespace} is avoided, because scrape configurations usually set it to
+ * the daemon's namespace.
  */
 final class EnsembleTags {
     private EnsembleTags() {}

@@ -10,7 +10,7 @@ final class GateTime {
     private static final double MILLIS = 1000;
 
     private final Clock clock;
-    private Duration before = Duration.ZERO;
+    private Duration accumulated = Duration.ZERO;
     private Optional<Instant> closedSince = Optional.empty();
     private boolean stalled;
 
@@ -18,18 +18,18 @@ final class GateTime {
         this.clock = clock;
     }
 
-    synchronized void close(boolean needsPerson) {
+    synchronized void close(boolean actionRequired) {
         closedSince = closedSince.or(() -> Optional.of(clock.instant()));
-        stalled = needsPerson;
+        stalled = actionRequired;
     }
 
     synchronized void open() {
-        before = total();
+        accumulated = total();
         closedSince = Optional.empty();
         stalled = false;
     }
 
-    /** Seconds for which it has been closed, all times together. */
+    /** The total time for which the gate has been closed, in seconds. */
     synchronized double seconds() {
         return total().toMillis() / MILLIS;
     }
@@ -38,14 +38,14 @@ final class GateTime {
         return closedSince.isPresent();
     }
 
-    /** Whether it is closed, and a person must act. */
+    /** Whether the gate is closed and requires user action. */
     synchronized boolean isStalled() {
         return stalled;
     }
 
     private Duration total() {
         return closedSince
-                .map(since -> before.plus(Duration.between(since, clock.instant())))
-                .orElse(before);
+                .map(since -> accumulated.plus(Duration.between(since, clock.instant())))
+                .orElse(accumulated);
     }
 }

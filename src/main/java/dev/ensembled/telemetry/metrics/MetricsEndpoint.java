@@ -10,7 +10,7 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.Response;
 
-/** All metrics, in the text format of Prometheus, or in that of OpenMetrics if the client asks for it. */
+/** Serves all metrics in the Prometheus text format, or as OpenMetrics if the client asks for it. */
 @Path("/metrics")
 public class MetricsEndpoint {
     private static final String TEXT = "text/plain; version=0.0.4; charset=utf-8";
@@ -23,7 +23,7 @@ public class MetricsEndpoint {
         this.registry = registry;
     }
 
-    /** The registry to which Quarkus adds the metrics of the JVM. */
+    /** Produces the registry to which Quarkus adds the JVM metrics. */
     @Singleton
     static final class Registry {
         @Produces
@@ -33,7 +33,6 @@ public class MetricsEndpoint {
         }
     }
 
-    /** A scrape. */
     @GET
     public Response scrape(@HeaderParam(HttpHeaders.ACCEPT) String accept) {
         String format = accept != null && accept.contains(OPEN_METRICS) ? OPEN_METRICS_1 : TEXT;

@@ -31,11 +31,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/** Counts what rollouts do, by ensemble; what restarts take, for all ensembles together. Thread-safe. */
+/** Rollout metrics for each ensemble, and restart durations across all ensembles. Thread-safe. */
 public final class RolloutMetrics implements ProgressListener {
     private static final double MILLIS = 1000;
 
-    /** From a process that ends at once, to a server that reads a large snapshot. */
+    /** The buckets range from a process that exits immediately to a server that loads a large snapshot. */
     private static final Duration[] BUCKETS = {
         Duration.ofSeconds(1),
         Duration.ofSeconds(5),
@@ -48,10 +48,10 @@ public final class RolloutMetrics implements ProgressListener {
 
     private final MeterRegistry registry;
     private final Clock clock;
-    private final Map<EnsembleId, OfEnsemble> ensembles = new ConcurrentHashMap<>();
+    private final Map<EnsembleId, Meters> ensembles = new ConcurrentHashMap<>();
     private final Map<RestartPhase, Timer> phases = new EnumMap<>(RestartPhase.class);
 
-    /** Registers the meters of all ensembles together. */
+    /** Registers the meters that all ensembles share. */
     public RolloutMetrics(MeterRegistry registry, Clock clock) {
         this.registry = registry;
         this.clock = clock;
@@ -68,41 +68,41 @@ public final class RolloutMetrics implements ProgressListener {
     }
 
     /** The meters of one ensemble, which are removed with it. */
-    private final class OfEnsemble {
+    private final class Meters {
         private final Tags tags;
         private final Queue<Meter> meters = new ConcurrentLinkedQueue<>();
         private final Map<Gate, GateTime> gates = new ConcurrentHashMap<>();
         private final Timer rollouts;
         private final AtomicInteger down = new AtomicInteger();
         private Optional<Instant> acceptedAt = Optional.empty();
-        private double scheduledBefore;
+        private double scheduledWaitAtAcceptance;
 
-        OfEnsemble(EnsembleId id) {
+        Meters(EnsembleId id) {
             this.tags = EnsembleTags.of(id);
-            this.rollouts = added(Timer.builder("ensembled.rollout")
+            this.rollouts = track(Timer.builder("ensembled.rollout")
                     .description("Duration of the rollouts that are done.")
                     .tags(tags)
                     .register(registry));
-            added(Gauge.builder("ensembled.unapplied.spec.age", this::age)
+            track(Gauge.builder("ensembled.unapplied.spec.age", this::age)
                     .description("How long the newest spec has been rolled out; 0 if it is carried out.")
                     .baseUnit("seconds")
                     .tags(tags)
                     .register(registry));
-            added(Gauge.builder("ensembled.unapplied.spec.active", this::active)
+            track(Gauge.builder("ensembled.unapplied.spec.active", this::active)
                     .description("The same time without the waits for a maintenance window and for the soak period.")
                     .baseUnit("seconds")
                     .tags(tags)
                     .register(registry));
-            added(Gauge.builder("ensembled.members.down", down::get)
+            track(Gauge.builder("ensembled.members.down", down::get)
                     .description("Members that are not healthy, without those that are expected to start or restart.")
                     .tags(tags)
                     .register(registry));
         }
 
-        /** A spec is rolled out from this time on; empty if it is carried out. */
-        synchronized void accepted(Optional<Instant> at) {
+        /** Records when the current spec began to roll out; empty once the rollout is done. */
+        synchronized void setAcceptedAt(Optional<Instant> at) {
             acceptedAt = at;
-            scheduledBefore = scheduled();
+            scheduledWaitAtAcceptance = scheduledWait();
         }
 
         private synchronized double age() {
@@ -112,11 +112,11 @@ public final class RolloutMetrics implements ProgressListener {
         }
 
         private synchronized double active() {
-            return Math.max(0, age() - (scheduled() - scheduledBefore));
+            return Math.max(0, age() - (scheduledWait() - scheduledWaitAtAcceptance));
         }
 
-        /** Seconds for which gates were closed that open at a time that the spec states. */
-        private double scheduled() {
+        /** Seconds spent waiting for a maintenance window or a soak period. */
+        private double scheduledWait() {
             return Stream.of(Gate.WINDOW, Gate.SOAK)
                     .map(gates::get)
                     .filter(Objects::nonNull)
@@ -125,23 +125,23 @@ public final class RolloutMetrics implements ProgressListener {
         }
 
         GateTime gate(Gate gate) {
-            return gates.computeIfAbsent(gate, one -> {
+            return gates.computeIfAbsent(gate, key -> {
                 GateTime time = new GateTime(clock);
                 Tags labels = tags.and(
                         "gate",
-                        one.toString(),
+                        key.toString(),
                         "waits_for",
-                        one.waitsFor().name().toLowerCase(Locale.ROOT));
-                added(FunctionCounter.builder("ensembled.gate.closed", time, GateTime::seconds)
+                        key.waitsFor().name().toLowerCase(Locale.ROOT));
+                track(FunctionCounter.builder("ensembled.gate.closed", time, GateTime::seconds)
                         .description("How long the gate has held the ensemble, all times together.")
                         .baseUnit("seconds")
                         .tags(labels)
                         .register(registry));
-                added(Gauge.builder("ensembled.gate", time, each -> each.isClosed() ? 1 : 0)
+                track(Gauge.builder("ensembled.gate", time, each -> each.isClosed() ? 1 : 0)
                         .description("1 while the gate holds the ensemble, else 0.")
                         .tags(labels)
                         .register(registry));
-                added(Gauge.builder("ensembled.gate.stalled", time, each -> each.isStalled() ? 1 : 0)
+                track(Gauge.builder("ensembled.gate.stalled", time, each -> each.isStalled() ? 1 : 0)
                         .description("1 while the gate blocks the ensemble until someone acts, else 0.")
                         .tags(labels)
                         .register(registry));
@@ -150,13 +150,13 @@ public final class RolloutMetrics implements ProgressListener {
         }
 
         Counter counter(String name, String description, String... labels) {
-            return added(Counter.builder(name)
+            return track(Counter.builder(name)
                     .description(description)
                     .tags(tags.and(labels))
                     .register(registry));
         }
 
-        private <M extends Meter> M added(M meter) {
+        private <M extends Meter> M track(M meter) {
             if (!meters.contains(meter)) {
                 meters.add(meter);
             }
@@ -168,28 +168,28 @@ public final class RolloutMetrics implements ProgressListener {
         }
     }
 
-    private OfEnsemble of(Subject subject) {
-        return ensembles.computeIfAbsent(subject.ensemble(), OfEnsemble::new);
+    private Meters of(Subject subject) {
+        return ensembles.computeIfAbsent(subject.ensemble(), Meters::new);
     }
 
     @Override
     public void firstSeen(EnsembleId ensemble) {
-        ensembles.computeIfAbsent(ensemble, OfEnsemble::new);
+        ensembles.computeIfAbsent(ensemble, Meters::new);
     }
 
     @Override
     public void rolloutBegan(Subject subject, Instant at, boolean foundInProgress) {
-        of(subject).accepted(Optional.of(clock.instant()));
+        of(subject).setAcceptedAt(Optional.of(clock.instant()));
     }
 
     @Override
     public void rolloutRetargeted(Subject subject) {
-        of(subject).accepted(Optional.of(clock.instant()));
+        of(subject).setAcceptedAt(Optional.of(clock.instant()));
     }
 
     @Override
     public void stepTried(Subject subject, Attempt attempt, Optional<String> role) {
-        OfEnsemble ensemble = of(subject);
+        Meters ensemble = of(subject);
         ensemble.counter(
                         "ensembled.steps",
                         "Steps that were tried; the same outcome in a row counts once, unless the step was taken.",
@@ -235,7 +235,7 @@ public final class RolloutMetrics implements ProgressListener {
     @Override
     public void rolloutDone(Subject subject, RolloutSummary summary) {
         of(subject).rollouts.record(summary.took());
-        of(subject).accepted(Optional.empty());
+        of(subject).setAcceptedAt(Optional.empty());
     }
 
     @Override
@@ -245,9 +245,9 @@ public final class RolloutMetrics implements ProgressListener {
 
     @Override
     public void removed(EnsembleId ensemble) {
-        OfEnsemble last = ensembles.remove(ensemble);
-        if (last != null) {
-            last.remove();
+        Meters removedMeters = ensembles.remove(ensemble);
+        if (removedMeters != null) {
+            removedMeters.remove();
         }
     }
 }

@@ -12,15 +12,15 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Writes notifications as a receiver expects them.
+ * Serializes notifications in the format that a receiver expects.
  *
- * @param installation the name of this installation, by which a receiver tells several of them apart
+ * @param installation the name of this installation, which lets a receiver distinguish several installations
  */
 record Format(Receiver.Type type, String installation) {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String APPLICATION_JSON = "application/json";
 
-    /** The body of a request, and the value of its header {@code Content-Type}. */
+    /** A request body and its {@code Content-Type}. */
     record Body(String contentType, String text) {}
 
     Body of(Notification notification) {
@@ -34,12 +34,12 @@ record Format(Receiver.Type type, String installation) {
         };
     }
 
-    /** What Mattermost reads as a mention, and as a link with another text. Both are hidden in plain text, which Slack shows. */
+    /** Matches Mattermost's syntax for mentions and for links with a custom label. To Slack, both are plain text. */
     private static final Pattern MATTERMOST = Pattern.compile("(?<![\\p{L}\\p{N}])@|](?=\\()");
 
     /**
-     * With the three characters escaped that Slack interprets, and a space without width where Mattermost would interpret the text,
-     * so that no text can mention a channel or hide a link.
+     * Escapes the three characters that Slack interprets, and breaks Mattermost's syntax with a zero-width space, so
+     * that no text can mention a channel or disguise a link.
      */
     private static String slack(Notification notification) {
         String text = "[" + notification.severity() + "] " + notification.ensemble() + ": " + notification.text()

@@ -8,13 +8,13 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * One change of an ensemble, for receivers.
+ * A change of an ensemble, as it is sent to receivers.
  *
- * @param id the same in each attempt to deliver it, so that a receiver can recognise a repetition
- * @param type what changed, as docs/notifications.md lists it
- * @param commit of the spec; empty if it is not from a Git source
- * @param text for people, in one line
- * @param details for programs
+ * @param id stays the same across retries, so that a receiver can detect duplicates
+ * @param type the kind of change; docs/notifications.md lists the types
+ * @param commit the commit of the spec; empty if the spec is not from a Git source
+ * @param text a human-readable line
+ * @param details machine-readable fields
  */
 record Notification(
         UUID id,
@@ -26,7 +26,7 @@ record Notification(
         String text,
         Map<String, Object> details) {
 
-    /** The fields of this notification, as each format that carries data has them. */
+    /** The fields of this notification, for the structured formats. */
     Map<String, Object> data() {
         Map<String, Object> data = new TreeMap<>(details);
         data.put("id", id.toString());

@@ -12,19 +12,19 @@ import java.util.stream.Collectors;
 public final class Notifier implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
-    private static final Duration LONGEST_WAIT = Duration.ofMinutes(2);
-    private static final Duration OLDEST = Duration.ofHours(1);
+    private static final Duration MAX_BACKOFF = Duration.ofMinutes(2);
+    private static final Duration MAX_AGE = Duration.ofHours(1);
 
     private final List<ReceiverQueue> queues;
 
-    /** Starts to deliver to these receivers. */
+    /** Starts one delivery thread for each receiver. */
     public Notifier(List<Receiver> receivers, String installation, Clock clock) {
         this(
                 receivers,
                 installation,
                 TIMEOUT,
-                new ExponentialBackoff(FIRST_RETRY, LONGEST_WAIT, new Random()),
-                OLDEST,
+                new ExponentialBackoff(FIRST_RETRY, MAX_BACKOFF, new Random()),
+                MAX_AGE,
                 clock);
     }
 
@@ -33,25 +33,25 @@ public final class Notifier implements AutoCloseable {
             String installation,
             Duration timeout,
             ExponentialBackoff backoff,
-            Duration oldest,
+            Duration maxAge,
             Clock clock) {
         this.queues = receivers.stream()
                 .map(receiver -> new ReceiverQueue(
-                        receiver, new Sender(receiver, installation, timeout), backoff, oldest, clock))
+                        receiver, new Sender(receiver, installation, timeout), backoff, maxAge, clock))
                 .toList();
     }
 
-    /** Returns at once. */
+    /** Queues the notification without blocking. */
     void send(Notification notification) {
         queues.forEach(queue -> queue.add(notification));
     }
 
-    /** Returns how many notifications wait, by the names of the receivers. */
+    /** Returns the number of pending notifications, by receiver name. */
     public Map<String, Integer> waiting() {
         return queues.stream().collect(Collectors.toMap(ReceiverQueue::receiver, ReceiverQueue::waiting));
     }
 
-    /** Returns how many notifications were given up, by the names of the receivers. */
+    /** Returns the number of dropped notifications, by receiver name. */
     public Map<String, Long> dropped() {
         return queues.stream().collect(Collectors.toMap(ReceiverQueue::receiver, ReceiverQueue::dropped));
     }

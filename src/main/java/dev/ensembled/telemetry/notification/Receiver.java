@@ -8,19 +8,19 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Where notifications are sent, and which.
+ * A destination for notifications, and the filter that selects them.
  *
- * @param credentials the directory with {@code url}, {@code hmac-key} for a webhook, and optionally {@code ca.crt}, {@code
- *     tls.crt}, {@code tls.key}, {@code proxy-username} and {@code proxy-password}; read for each request
- * @param severity the least severity that is sent
- * @param ensembles patterns of namespace/name in which an asterisk stands for any characters but a slash; all ensembles if
- *     empty
+ * @param credentials the directory with {@code url}, {@code hmac-key} for a webhook, and optionally {@code ca.crt},
+ *     {@code tls.crt}, {@code tls.key}, {@code proxy-username} and {@code proxy-password}; read for each request
+ * @param severity the minimum severity that is sent
+ * @param ensembles namespace/name patterns, in which an asterisk matches anything but a slash; empty means all
+ *     ensembles
  */
 public record Receiver(String name, Type type, Path credentials, Severity severity, List<String> ensembles) {
 
-    /** How notifications are written. */
+    /** The payload format. */
     public enum Type {
-        /** The incoming webhook of Slack, which Mattermost and Rocket.Chat accept too. */
+        /** A Slack incoming webhook. Mattermost and Rocket.Chat accept the same format. */
         SLACK,
         /** JSON, signed with a shared key. */
         WEBHOOK,

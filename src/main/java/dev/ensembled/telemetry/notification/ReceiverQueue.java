@@ -11,42 +11,42 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jboss.logging.Logger;
 
 /**
- * Delivers notifications to one receiver, in order, each until it is delivered, is refused or is too old. Has a thread of its
- * own. What is not delivered when the process ends is lost.
+ * Delivers notifications to one receiver, in order, on a dedicated thread. Each notification is retried until it is
+ * delivered, is rejected or expires. Pending notifications are lost when the process exits.
  */
 final class ReceiverQueue implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(ReceiverQueue.class);
-    private static final int MOST_WAITING = 1_000;
-    private static final Duration END = Duration.ofSeconds(1);
+    private static final int CAPACITY = 1_000;
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(1);
 
     private final Receiver receiver;
     private final Sender sender;
     private final ExponentialBackoff backoff;
-    private final Duration oldest;
+    private final Duration maxAge;
     private final Clock clock;
-    private final BlockingQueue<Notification> waiting = new ArrayBlockingQueue<>(MOST_WAITING);
+    private final BlockingQueue<Notification> waiting = new ArrayBlockingQueue<>(CAPACITY);
     private final AtomicLong dropped = new AtomicLong();
     private final Thread thread;
     private volatile boolean delivering;
     private boolean failing;
 
     /**
-     * Creates a queue, and starts its thread.
+     * Creates a queue and starts its thread.
      *
-     * @param oldest the age at which a notification is not sent any more
+     * @param maxAge the age after which a notification is no longer retried
      */
-    ReceiverQueue(Receiver receiver, Sender sender, ExponentialBackoff backoff, Duration oldest, Clock clock) {
+    ReceiverQueue(Receiver receiver, Sender sender, ExponentialBackoff backoff, Duration maxAge, Clock clock) {
         this.receiver = receiver;
         this.sender = sender;
         this.backoff = backoff;
-        this.oldest = oldest;
+        this.maxAge = maxAge;
         this.clock = clock;
         this.thread = new Thread(this::run, "notification-" + receiver.name());
         thread.setDaemon(true);
         thread.start();
     }
 
-    /** Adds a notification if the receiver wants it. Returns at once; while too many wait, the oldest gives way. */
+    /** Queues a notification that passes the receiver's filter. Never blocks: a full queue drops its oldest entry. */
     void add(Notification notification) {
         if (receiver.wants(notification)) {
             while (!waiting.offer(notification)) {
@@ -62,7 +62,7 @@ final class ReceiverQueue implements AutoCloseable {
         return receiver.name();
     }
 
-    /** How many notifications are not delivered yet. */
+    /** The number of pending notifications, including the one in flight. */
     int waiting() {
         return waiting.size() + (delivering ? 1 : 0);
     }
@@ -79,14 +79,14 @@ final class ReceiverQueue implements AutoCloseable {
                 try {
                     deliver(next);
                 } catch (RuntimeException e) {
-                    // A defect must not end the delivery of all others
+                    // A bug must not stop the delivery of later notifications
                     drop("notification dropped, since sending it failed", next).log(LOG, Logger.Level.ERROR, e);
                 } finally {
                     delivering = false;
                 }
             }
         } catch (InterruptedException e) {
-            // The process ends
+            // The process is shutting down
             Thread.currentThread().interrupt();
         }
     }
@@ -96,24 +96,24 @@ final class ReceiverQueue implements AutoCloseable {
             Sender.Result result = sender.send(notification);
             switch (result.outcome()) {
                 case DELIVERED -> {
-                    works();
+                    recordSuccess();
                     return;
                 }
                 case REFUSED -> {
                     drop("notification refused by its receiver", notification)
-                            .with(LogKey.REASON, result.why())
+                            .with(LogKey.REASON, result.reason())
                             .warn(LOG);
                     return;
                 }
-                case FAILED -> fails(result.why());
+                case FAILED -> recordFailure(result.reason());
             }
-            boolean tooOld = !clock.instant().isBefore(notification.time().plus(oldest));
+            boolean tooOld = !clock.instant().isBefore(notification.time().plus(maxAge));
             if (tooOld) {
                 drop("notification dropped, since it could not be delivered in time", notification)
-                        .with(LogKey.REASON, result.why())
+                        .with(LogKey.REASON, result.reason())
                         .warn(LOG);
             }
-            // The receiver wants to be left alone by the next notification, too
+            // Retry-After also applies to the next notification
             Duration wait = tooOld ? Duration.ZERO : backoff.after(failures);
             Thread.sleep(result.retryAfter()
                     .filter(longer -> longer.compareTo(wait) > 0)
@@ -125,18 +125,18 @@ final class ReceiverQueue implements AutoCloseable {
         }
     }
 
-    private void fails(String why) {
+    private void recordFailure(String reason) {
         if (!failing) {
             failing = true;
             LogEntry.of("notifications cannot be delivered, they are repeated")
                     .with(LogKey.RECEIVER, receiver.name())
                     .with(LogKey.CLASS, "retry")
-                    .with(LogKey.REASON, why)
+                    .with(LogKey.REASON, reason)
                     .warn(LOG);
         }
     }
 
-    private void works() {
+    private void recordSuccess() {
         if (failing) {
             failing = false;
             LogEntry.of("notifications are delivered again")
@@ -145,7 +145,7 @@ final class ReceiverQueue implements AutoCloseable {
         }
     }
 
-    /** Counts a notification that is given up, and returns the entry for the log. */
+    /** Counts a dropped notification, and returns its log entry. */
     private LogEntry drop(String message, Notification notification) {
         dropped.incrementAndGet();
         return LogEntry.of(message)
@@ -158,7 +158,7 @@ final class ReceiverQueue implements AutoCloseable {
     public void close() {
         thread.interrupt();
         try {
-            thread.join(END.toMillis());
+            thread.join(SHUTDOWN_TIMEOUT.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -13,13 +13,14 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Reads the mounted file with the receivers of notifications: a YAML list, strictly and within limits.
+ * Reads the mounted YAML list of notification receivers. Parsing is strict, and sizes are limited.
  *
- * <p>Receivers are not part of the spec, so that access to an ensemble does not let anyone direct the daemon's requests.
+ * <p>Receivers are not part of the spec, so that access to an ensemble does not let anyone direct the daemon's
+ * requests.
  */
 public final class ReceiversFile {
-    /** Each has a thread. */
-    private static final int MOST = 20;
+    /** Each receiver needs a thread. */
+    private static final int MAX_RECEIVERS = 20;
 
     private static final Path CREDENTIALS = Path.of("/etc/ensembled/notifications");
     private static final Set<String> FIELDS = Set.of("name", "type", "credentials", "severity", "ensembles");
@@ -28,7 +29,7 @@ public final class ReceiversFile {
     private final ListFile file;
 
     private ReceiversFile(Path file) {
-        this.file = new ListFile(file, "ENSEMBLED_NOTIFICATIONS", "receivers", "name and type", MOST);
+        this.file = new ListFile(file, "ENSEMBLED_NOTIFICATIONS", "receivers", "name and type", MAX_RECEIVERS);
     }
 
     /**
@@ -51,7 +52,7 @@ public final class ReceiversFile {
                     if (!names.add(receiver.name())) {
                         throw entry.invalid(
                                 "name",
-                                "name is that of another receiver; expected different names: rename one of them");
+                                "name is already used by another receiver; expected unique names: rename one of them");
                     }
                     return receiver;
                 })
@@ -78,9 +79,9 @@ public final class ReceiversFile {
                 ensembles);
     }
 
-    /** The constant that a field names; the default if it is absent, unless that is null. */
-    private static <E extends Enum<E>> E oneOf(ListEntry entry, String field, E[] values, E otherwise) {
-        String text = entry.text(field).orElse(otherwise == null ? "" : lowerCase(otherwise));
+    /** Parses a field as an enum constant. The field is required if {@code fallback} is null. */
+    private static <E extends Enum<E>> E oneOf(ListEntry entry, String field, E[] values, E fallback) {
+        String text = entry.text(field).orElse(fallback == null ? "" : lowerCase(fallback));
         return Arrays.stream(values)
                 .filter(value -> lowerCase(value).equals(text))
                 .findFirst()

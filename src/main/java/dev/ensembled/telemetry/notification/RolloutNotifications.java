@@ -17,12 +17,11 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/** Turns the changes that matter to people who do not watch into notifications; docs/notifications.md lists them. */
+/** Sends a notification for each change that deserves an operator's attention; docs/notifications.md lists them. */
 public final class RolloutNotifications implements ProgressListener {
     private final Consumer<Notification> receivers;
     private final Clock clock;
 
-    /** Notifies the receivers of a notifier. */
     public RolloutNotifications(Notifier notifier, Clock clock) {
         this(notifier::send, clock);
     }
@@ -87,7 +86,7 @@ public final class RolloutNotifications implements ProgressListener {
 
     @Override
     public void rejectionEnded(Subject subject, Duration rejectedFor) {
-        allClear(subject, "change.unblocked", "change no longer rejected", rejectedFor);
+        sendRecovery(subject, "change.unblocked", "change no longer rejected", rejectedFor);
     }
 
     @Override
@@ -97,7 +96,7 @@ public final class RolloutNotifications implements ProgressListener {
 
     @Override
     public void cyclesSucceed(Subject subject, Duration failedFor) {
-        allClear(subject, "reconcile.recovered", "reconciliation succeeds again", failedFor);
+        sendRecovery(subject, "reconcile.recovered", "reconciliation succeeds again", failedFor);
     }
 
     @Override
@@ -107,10 +106,10 @@ public final class RolloutNotifications implements ProgressListener {
 
     @Override
     public void healthyAgain(Subject subject, Duration degradedFor) {
-        allClear(subject, "ensemble.healthy", "healthy again", degradedFor);
+        sendRecovery(subject, "ensemble.healthy", "healthy again", degradedFor);
     }
 
-    private void allClear(Subject subject, String type, String text, Duration lasted) {
+    private void sendRecovery(Subject subject, String type, String text, Duration lasted) {
         send(subject, Severity.INFO, type, text + " after " + seconds(lasted), Map.of("seconds", lasted.toSeconds()));
     }
 

@@ -30,27 +30,31 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Sends a notification to one receiver, once. The files with the URL and the key are read for each request, so that they can be
- * replaced. No redirect is followed, and of the answer only status and headers are read. Used by one thread.
+ * Makes one attempt to send a notification to one receiver. The URL and key files are read for each request, so that
+ * they can be rotated. Redirects are not followed, and the response body is ignored. Used by one thread.
  */
 final class Sender {
-    /** A shorter key could be guessed from one recorded request; a shorter path, such as /alerts, is no secret. */
-    private static final int SHORTEST_SECRET = 16;
+    /**
+     * A shorter key could be brute-forced from one recorded request. A shorter path, such as /alerts, is not a secret.
+     */
+    private static final int MIN_SECRET_LENGTH = 16;
 
-    /** A mistake in the header must not silence the receiver for years. */
-    private static final Duration LONGEST_RETRY_AFTER = Duration.ofDays(1);
+    /** A wrong Retry-After header must not silence the receiver for years. */
+    private static final Duration MAX_RETRY_AFTER = Duration.ofDays(1);
 
     private static final int GONE = 410;
     private static final String HMAC = "HmacSHA256";
 
-    /** A repetition of the same body would be refused again. All other failures may end, such as a wrong URL. */
-    private static final Set<Integer> REFUSES_THE_BODY = Set.of(400, 413, 415, 422);
+    /**
+     * Statuses for which retrying the same body is pointless. Any other failure, even a wrong URL, may be temporary.
+     */
+    private static final Set<Integer> PERMANENT_FAILURES = Set.of(400, 413, 415, 422);
 
     private final Receiver receiver;
     private final Format format;
     private final HttpClients clients;
     private final Duration timeout;
-    private Optional<URI> gone = Optional.empty();
+    private Optional<URI> retiredUrl = Optional.empty();
 
     Sender(Receiver receiver, String installation, Duration timeout) {
         this.receiver = receiver;
@@ -60,10 +64,9 @@ final class Sender {
         this.timeout = timeout;
     }
 
-    /** How an attempt ended. */
     enum Outcome {
         DELIVERED,
-        /** It would be refused again. */
+        /** The receiver rejected the notification, and a retry would not help. */
         REFUSED,
         FAILED
     }
@@ -71,12 +74,12 @@ final class Sender {
     /**
      * The result of an attempt.
      *
-     * @param why it was not delivered, without secrets
-     * @param retryAfter how long the receiver wants to be left alone
+     * @param reason why the notification was not delivered; contains no secrets
+     * @param retryAfter how long the receiver asked us to wait
      */
-    record Result(Outcome outcome, String why, Optional<Duration> retryAfter) {
-        private static Result failed(String why) {
-            return new Result(Outcome.FAILED, why, Optional.empty());
+    record Result(Outcome outcome, String reason, Optional<Duration> retryAfter) {
+        private static Result failed(String reason) {
+            return new Result(Outcome.FAILED, reason, Optional.empty());
         }
     }
 
@@ -84,7 +87,7 @@ final class Sender {
         try {
             HttpAccess access = clients.current();
             URI url = url();
-            if (gone.filter(url::equals).isPresent()) {
+            if (retiredUrl.filter(url::equals).isPresent()) {
                 return new Result(
                         Outcome.REFUSED,
                         "it answered with status 410 before, so that nothing is sent until the file url has another address",
@@ -110,29 +113,29 @@ final class Sender {
     }
 
     private Result result(URI url, HttpResponse<InputStream> response) throws IOException {
-        // The answer is of no interest, and may be endless
+        // The body is not needed, and may be unbounded
         response.body().close();
         int status = response.statusCode();
         if (status / 100 == 2) {
             return new Result(Outcome.DELIVERED, "", Optional.empty());
         }
-        // The specification of CloudEvents forbids to go on; Slack answers the same for an archived channel, which may
-        // come back
+        // The CloudEvents specification forbids further requests after a 410. Slack answers 410 for an archived
+        // channel, which may be unarchived.
         boolean retired = status == GONE && receiver.type() == Receiver.Type.CLOUDEVENTS;
-        gone = retired ? Optional.of(url) : Optional.empty();
+        retiredUrl = retired ? Optional.of(url) : Optional.empty();
         return new Result(
-                retired || REFUSES_THE_BODY.contains(status) ? Outcome.REFUSED : Outcome.FAILED,
+                retired || PERMANENT_FAILURES.contains(status) ? Outcome.REFUSED : Outcome.FAILED,
                 "it answered with status " + status,
-                response.headers().firstValue("Retry-After").flatMap(Sender::wait));
+                response.headers().firstValue("Retry-After").flatMap(Sender::retryDelay));
     }
 
-    /** RFC 9110 has two forms: a number of seconds, and a date. */
-    private static Optional<Duration> wait(String text) {
+    /** Parses both forms that RFC 9110 allows: a number of seconds, and a date. */
+    private static Optional<Duration> retryDelay(String text) {
         try {
-            Duration wait = text.matches("\\d{1,9}")
+            Duration retryDelay = text.matches("\\d{1,9}")
                     ? Duration.ofSeconds(Long.parseLong(text))
                     : Duration.between(Instant.now(), DateTimeFormatter.RFC_1123_DATE_TIME.parse(text, Instant::from));
-            return Optional.of(wait.compareTo(LONGEST_RETRY_AFTER) < 0 ? wait : LONGEST_RETRY_AFTER);
+            return Optional.of(retryDelay.compareTo(MAX_RETRY_AFTER) < 0 ? retryDelay : MAX_RETRY_AFTER);
         } catch (DateTimeParseException e) {
             return Optional.empty();
         }
@@ -162,7 +165,7 @@ final class Sender {
                         "has no usable URL", "Write one https URL with a host and without a user name.", null);
             }
             Redaction.learn(receiver.name(), text);
-            if (url.getRawPath().length() >= SHORTEST_SECRET) {
+            if (url.getRawPath().length() >= MIN_SECRET_LENGTH) {
                 Redaction.learn(receiver.name(), url.getRawPath());
             }
             return url;
@@ -171,7 +174,7 @@ final class Sender {
         }
     }
 
-    /** The URL for Slack is a secret. The other types may be for a server in the same cluster. */
+    /** A Slack URL is a secret, so it requires HTTPS. The other types may point to a server in the same cluster. */
     private boolean isAllowed(String scheme) {
         return "https".equals(scheme) || ("http".equals(scheme) && receiver.type() != Receiver.Type.SLACK);
     }
@@ -179,9 +182,9 @@ final class Sender {
     private byte[] key() throws ExplainedException {
         MountedFile file = new MountedFile("HMAC key", receiver.credentials().resolve("hmac-key"));
         String text = file.text().orElseThrow(() -> absent(file));
-        if (text.length() < SHORTEST_SECRET) {
+        if (text.length() < MIN_SECRET_LENGTH) {
             throw file.failed(
-                    "has less than " + SHORTEST_SECRET + " characters", "Write a longer key, at random.", null);
+                    "has less than " + MIN_SECRET_LENGTH + " characters", "Generate a longer random key.", null);
         }
         Redaction.learn(receiver.name(), text);
         return text.getBytes(StandardCharsets.UTF_8);

@@ -2,13 +2,13 @@ package dev.ensembled.telemetry.notification;
 
 import java.util.Locale;
 
-/** How much a notification matters, from least to most. */
+/** The severity of a notification, in ascending order. */
 public enum Severity {
-    /** What happens as planned. */
+    /** Normal operation. */
     INFO,
-    /** A person has to decide, and nothing is wrong. */
+    /** Nothing is broken, but the user must make a decision. */
     WARNING,
-    /** Something is wrong that does not end by itself. */
+    /** A problem that will not resolve itself. */
     ERROR;
 
     @Override

@@ -1,5 +1,5 @@
 /**
- * Sends what changed to receivers outside, over HTTP. A receiver that fails delays no reconcile cycle and no other
- * receiver.
+ * Sends notifications to external receivers over HTTP. A failing receiver delays neither the reconcile cycles nor other
+ * receivers.
  */
 package dev.ensembled.telemetry.notification;

@@ -9,35 +9,41 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A gate that holds an ensemble.
+ * A gate that blocks an ensemble.
  *
- * @param stalled whether a person must act
- * @param reason why it is closed, for people
- * @param since when it was first seen closed
+ * @param stalled whether user action is required
+ * @param reason a human-readable explanation
+ * @param since when the gate was first observed closed
  */
 public record ClosedGate(Gate gate, boolean stalled, String reason, Instant since) {
 
-    /** The gate that a cycle found closed: by its decision, or by the outcome of its step; empty if none. */
+    /**
+     * Returns the gate that the outcome of the cycle's step names, or else the gate of its decision; empty if none is
+     * closed.
+     */
     static Optional<ClosedGate> of(ReconcileCycle.Result result, Instant now) {
         Optional<Found> found = result.outcome()
                 .flatMap(outcome -> outcome.accept(OF_OUTCOME))
                 .or(() -> result.decision()
                         .closedGate()
                         .map(gate -> new Found(gate, result.decision().reason())));
-        boolean stalled = result.decision().isStalled() || stallsBesideARejection(result.status());
+        boolean stalled = result.decision().isStalled() || isStalledForOtherReason(result.status());
         return found.map(closed -> new ClosedGate(closed.gate(), stalled, closed.reason(), now));
     }
 
-    /** Whether the ensemble is stalled for another reason than a rejected change, which stalls it whichever gate is closed. */
-    static boolean stallsBesideARejection(EnsembleStatus status) {
+    /**
+     * Whether the ensemble is stalled for a reason other than a rejected change. A rejected change always sets Stalled,
+     * whichever gate is closed.
+     */
+    static boolean isStalledForOtherReason(EnsembleStatus status) {
         return status.isTrue("Stalled")
                 && !status.condition("Stalled")
                         .map(Condition::reason)
                         .equals(status.condition("ChangeRejected").map(Condition::reason));
     }
 
-    /** Whether this is the same state, whatever the words of its reason are now. */
-    boolean isAs(ClosedGate other) {
+    /** Whether the gate and the stalled flag are equal. The wording of the reason is ignored. */
+    boolean isSameState(ClosedGate other) {
         return gate == other.gate && stalled == other.stalled;
     }
 

@@ -11,19 +11,20 @@ import java.util.TreeMap;
 import java.util.function.IntPredicate;
 
 /**
- * The members of one ensemble that are down, by the observation alone: whichever gate is closed, and whatever blocks a change. A member
- * that starts, joins or was restarted on purpose is down only after its progress deadline. Used by one thread at a time.
+ * Tracks which members of one ensemble are down, based only on observations and regardless of closed gates. A member
+ * that is starting, joining or restarting on purpose counts as down only after its progress deadline. Used by one
+ * thread at a time.
  */
 final class DownMembers {
-    /** The members that are not healthy, each with the time from which it counts as down. */
-    private Map<Integer, Instant> away = Map.of();
+    /** The unhealthy members, each with the time from which it counts as down. */
+    private Map<Integer, Instant> unhealthy = Map.of();
 
     /**
-     * Returns the ids of the members that are down.
+     * Records a result, and returns the ids of the members that are down.
      *
-     * @param restarting whether a step has restarted this member, and it has not been ready since then
+     * @param restarting tests whether a step restarted a member that has not been ready since
      */
-    List<Integer> seen(ReconcileCycle.Result result, IntPredicate restarting, Instant now) {
+    List<Integer> update(ReconcileCycle.Result result, IntPredicate restarting, Instant now) {
         EnsembleStatus status = result.status();
         Instant deadline = now.plus(result.ensemble().spec().rollout().progressDeadline());
         Map<Integer, Instant> next = new TreeMap<>();
@@ -32,29 +33,33 @@ final class DownMembers {
             if (member.isHealthy() || !status.wasBootstrapped() || status.isTrue(EnsembleStatus.STOPPED)) {
                 continue;
             }
-            if (away.containsKey(id)) {
-                next.put(id, away.get(id));
+            if (unhealthy.containsKey(id)) {
+                next.put(id, unhealthy.get(id));
             } else if (isCommitted(status, id)) {
                 next.put(id, restarting.test(id) || status.sanityTested() == null ? deadline : now);
-            } else if (joins(result, member)) {
+            } else if (isJoining(result, member)) {
                 next.put(id, deadline);
             }
         }
-        away = next;
-        return away.keySet().stream().filter(id -> !now.isBefore(away.get(id))).toList();
+        unhealthy = next;
+        return unhealthy.keySet().stream()
+                .filter(id -> !now.isBefore(unhealthy.get(id)))
+                .toList();
     }
 
-    /** Whether no member is away, not even as expected. */
+    /** Whether no member is unhealthy, counting planned restarts too. */
     boolean allAreBack() {
-        return away.isEmpty();
+        return unhealthy.isEmpty();
     }
 
     static boolean isCommitted(EnsembleStatus status, int member) {
         return status.voters().contains(member) || status.observers().contains(member);
     }
 
-    /** A member that a blocked scale-up has not created yet does not join, nor does one that a scale-down has removed. */
-    private static boolean joins(ReconcileCycle.Result result, Member member) {
+    /**
+     * False for a member that a blocked scale-up has not created yet, and for a member that a scale-down has removed.
+     */
+    private static boolean isJoining(ReconcileCycle.Result result, Member member) {
         return member.instance().isPresent()
                 && Desired.of(result.ensemble()).members().stream().anyMatch(slot -> slot.id() == member.id());
     }

@@ -22,14 +22,15 @@ import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
 /**
- * What is wrong with one ensemble. These facts are reported independently, each with its all-clear, so that none hides another: it is
- * degraded, it is stalled, its change is rejected, its cycles fail, a vital sign has a finding. Used by one thread at a time.
+ * Tracks the problems of one ensemble: it is degraded, it is stalled, its change is rejected, its cycles fail, or a
+ * vital sign has a finding. Each problem and its recovery are reported independently, so that no problem hides another.
+ * Used by one thread at a time.
  */
 final class Health {
-    /** Longer than an election takes, and a server needs to come back after a crash on a cluster that has room for it. */
+    /** Longer than an election, and longer than a crashed server needs to return on a cluster with spare capacity. */
     private static final Duration DEGRADED_AFTER = Duration.ofSeconds(30);
 
-    /** Longer than a restart of the API server takes. */
+    /** Longer than a restart of the API server. */
     private static final Duration FAILING_AFTER = Duration.ofMinutes(1);
 
     private final Consumer<Consumer<ProgressListener>> changes;
@@ -39,7 +40,7 @@ final class Health {
     private final Trouble rejected = new Trouble(Duration.ZERO);
     private final Trouble failing = new Trouble(FAILING_AFTER);
 
-    /** Only the signs that have had a finding, since most ensembles never have one. */
+    /** Has entries only for signs that have had a finding, since most ensembles never have one. */
     private final Map<VitalSign, Trouble> signs = new EnumMap<>(VitalSign.class);
 
     private Optional<Gate> stalledAt = Optional.empty();
@@ -49,14 +50,14 @@ final class Health {
         this.changes = changes;
     }
 
-    /** Takes over the trouble in the status that the process before this one reported last. */
+    /** Restores the problems that the previous process left in the stored status. */
     void inherit(EnsembleStatus stored, Instant now) {
         Optional<RolloutStatus> rollout = Optional.ofNullable(stored.rollout());
         Optional<Gate> gate = rollout.map(RolloutStatus::gate).flatMap(Gate::named);
-        boolean refused = gate.equals(Optional.of(Gate.REFUSED_BY_API)) && !stored.isTrue("Stalled");
-        if (refused || gate.equals(Optional.of(Gate.CYCLE_FAILED))) {
+        boolean rejectedByApi = gate.equals(Optional.of(Gate.REFUSED_BY_API)) && !stored.isTrue("Stalled");
+        if (rejectedByApi || gate.equals(Optional.of(Gate.CYCLE_FAILED))) {
             failing.inherit(time(rollout.get().since(), now), now);
-        } else if (gate.isPresent() && ClosedGate.stallsBesideARejection(stored)) {
+        } else if (gate.isPresent() && ClosedGate.isStalledForOtherReason(stored)) {
             stalledAt = gate;
             stalled.inherit(now, now);
         }
@@ -72,7 +73,10 @@ final class Health {
                 .forEach(member -> degraded.inherit(time(member.since(), now), now));
     }
 
-    /** A time of the stored status, which people can edit; never in the future. */
+    /**
+     * Parses a time from the stored status, which users can edit. Falls back to now if the time is invalid or in the
+     * future.
+     */
     private static Instant time(String text, Instant now) {
         try {
             return Optional.ofNullable(text)
@@ -89,44 +93,46 @@ final class Health {
         signs.values().forEach(Trouble::specChanged);
     }
 
-    /** A cycle ended; with a failure, if there is one. */
-    void cycle(Subject subject, Optional<String> failure, Instant now) {
-        if (failing.isNews(failure.isPresent() ? Set.of("failure") : Set.of(), now)) {
-            changes.accept(to -> to.cyclesFail(subject, failure.orElseThrow()));
+    /** Reports when cycles have been failing for a while, and when they recover. */
+    void reportCycle(Subject subject, Optional<String> failure, Instant now) {
+        if (failing.shouldReport(failure.isPresent() ? Set.of("failure") : Set.of(), now)) {
+            changes.accept(listener -> listener.cyclesFail(subject, failure.orElseThrow()));
         }
-        failing.ends(failure.isEmpty(), now).ifPresent(took -> changes.accept(to -> to.cyclesSucceed(subject, took)));
+        failing.checkRecovery(failure.isEmpty(), now)
+                .ifPresent(took -> changes.accept(listener -> listener.cyclesSucceed(subject, took)));
     }
 
     /**
-     * Reports the findings and whether the ensemble is degraded, and returns whether it is healthy.
+     * Reports degradation and findings, and returns whether the ensemble is healthy.
      *
      * @param unexplained the closed gate, if no rollout explains it
      */
-    boolean servers(
+    boolean reportDegradation(
             Subject subject,
             ReconcileCycle.Result result,
             IntPredicate restarting,
             Optional<ClosedGate> unexplained,
             Instant now) {
-        List<Integer> ids = members.seen(result, restarting, now);
+        List<Integer> ids = members.update(result, restarting, now);
         if (ids.size() != down) {
             down = ids.size();
-            changes.accept(to -> to.membersDown(subject, ids.size()));
+            changes.accept(listener -> listener.membersDown(subject, ids.size()));
         }
         Map<String, String> causes = new LinkedHashMap<>();
         unavailable(result.status()).ifPresent(condition -> causes.put("leader", condition.message()));
         ids.forEach(id -> causes.put("member " + id, describe(result, id)));
-        // All members may serve, and still disagree about the leader or the membership, or commit no write
+        // Even if all members serve, they may disagree about the leader or the membership, or commit no writes
         unexplained
                 .filter(gate -> members.allAreBack() && isAboutServers(gate.gate()))
                 .ifPresent(gate -> causes.put("gate", gate.gate() + ": " + gate.reason()));
-        if (degraded.isNews(causes.keySet(), now)) {
-            changes.accept(to -> to.degraded(subject, String.join("; ", causes.values())));
+        if (degraded.shouldReport(causes.keySet(), now)) {
+            changes.accept(listener -> listener.degraded(subject, String.join("; ", causes.values())));
         }
         boolean healthy = causes.isEmpty() && members.allAreBack();
-        // A stop repairs nothing, so the all-clear waits until the servers are back.
+        // Stopping an ensemble repairs nothing, so recovery is reported only when the servers are back.
         boolean serves = healthy && !result.status().expectsOutage();
-        degraded.ends(serves, now).ifPresent(took -> changes.accept(to -> to.healthyAgain(subject, took)));
+        degraded.checkRecovery(serves, now)
+                .ifPresent(took -> changes.accept(listener -> listener.healthyAgain(subject, took)));
         reportFindings(subject, result.status(), serves, now);
         return healthy;
     }
@@ -139,11 +145,12 @@ final class Health {
                 continue;
             }
             Trouble trouble = trouble(sign);
-            if (trouble.isNews(finding.map(found -> Set.of(found.reason())).orElse(Set.of()), now)) {
-                changes.accept(to -> to.findingRaised(subject, sign, finding.orElseThrow()));
+            if (trouble.shouldReport(
+                    finding.map(found -> Set.of(found.reason())).orElse(Set.of()), now)) {
+                changes.accept(listener -> listener.findingRaised(subject, sign, finding.orElseThrow()));
             }
-            trouble.ends(finding.isEmpty() && allServe, now)
-                    .ifPresent(lasted -> changes.accept(to -> to.findingCleared(subject, sign, lasted)));
+            trouble.checkRecovery(finding.isEmpty() && allServe, now)
+                    .ifPresent(lasted -> changes.accept(listener -> listener.findingCleared(subject, sign, lasted)));
         }
     }
 
@@ -165,30 +172,33 @@ final class Health {
     }
 
     /**
-     * Reports what waits for a person.
+     * Reports rejected changes and stalls, both of which require user action.
      *
-     * @param healthy whether all members are: the gate of a member that crashes opens with each of its restarts
+     * @param healthy whether all members are healthy; needed because a crash-looping member opens its gate at every
+     *     restart
      */
-    void obstacles(Subject subject, EnsembleStatus status, Optional<ClosedGate> closed, boolean healthy, Instant now) {
+    void reportObstacles(
+            Subject subject, EnsembleStatus status, Optional<ClosedGate> closed, boolean healthy, Instant now) {
         Optional<Condition> rejection = rejection(status);
         Set<String> rejections = rejection
                 .map(condition -> Set.of(condition.reason() + " " + status.observedGeneration()))
                 .orElse(Set.of());
-        if (rejected.isNews(rejections, now)) {
-            changes.accept(
-                    to -> to.changeRejected(subject, rejection.orElseThrow().message()));
+        if (rejected.shouldReport(rejections, now)) {
+            changes.accept(listener ->
+                    listener.changeRejected(subject, rejection.orElseThrow().message()));
         }
-        rejected.ends(rejection.isEmpty(), now)
-                .ifPresent(took -> changes.accept(to -> to.rejectionEnded(subject, took)));
+        rejected.checkRecovery(rejection.isEmpty(), now)
+                .ifPresent(took -> changes.accept(listener -> listener.rejectionEnded(subject, took)));
 
-        Optional<ClosedGate> stall = closed.filter(gate -> ClosedGate.stallsBesideARejection(status));
-        if (stalled.isNews(stall.map(gate -> Set.of(gate.gate().toString())).orElse(Set.of()), now)) {
+        Optional<ClosedGate> stall = closed.filter(gate -> ClosedGate.isStalledForOtherReason(status));
+        if (stalled.shouldReport(
+                stall.map(gate -> Set.of(gate.gate().toString())).orElse(Set.of()), now)) {
             stalledAt = stall.map(ClosedGate::gate);
-            changes.accept(to -> to.stalled(subject, stall.orElseThrow()));
+            changes.accept(listener -> listener.stalled(subject, stall.orElseThrow()));
         }
-        if (stalled.ends(stall.isEmpty() && healthy, now).isPresent()) {
+        if (stalled.checkRecovery(stall.isEmpty() && healthy, now).isPresent()) {
             Gate gate = stalledAt.orElseThrow();
-            changes.accept(to -> to.resumed(subject, gate));
+            changes.accept(listener -> listener.resumed(subject, gate));
         }
     }
 

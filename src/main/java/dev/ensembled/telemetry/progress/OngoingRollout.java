@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Consumer;
 
-/** A rollout that has not ended. Used by one thread at a time. */
+/** A rollout in progress. Used by one thread at a time. */
 final class OngoingRollout {
     private final Instant began;
     private boolean planned;
@@ -16,10 +16,10 @@ final class OngoingRollout {
         this.began = began;
     }
 
-    void seen(Subject subject, EnsembleStatus status, Consumer<Consumer<ProgressListener>> changes) {
+    void reportPlannedRestarts(Subject subject, EnsembleStatus status, Consumer<Consumer<ProgressListener>> changes) {
         if (!planned && status.outdated() > 0) {
             planned = true;
-            changes.accept(to -> to.restartsPlanned(subject, status.outdated()));
+            changes.accept(listener -> listener.restartsPlanned(subject, status.outdated()));
         }
     }
 
@@ -31,7 +31,7 @@ final class OngoingRollout {
         restarts++;
     }
 
-    /** Another spec is rolled out from now on. */
+    /** Called when a new spec replaces the one that is being rolled out. */
     void retarget() {
         planned = false;
     }

@@ -21,13 +21,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** The progress of one ensemble: what the next result is compared with. Used by one thread at a time. */
+/** The last known progress of one ensemble, with which each new result is compared. Used by one thread at a time. */
 final class Progress {
-    /** The gates that a person or the clock opens while nothing is wrong. */
-    private static final Set<Gate> DECISIONS = EnumSet.of(Gate.APPROVAL, Gate.PAUSED, Gate.WINDOW);
+    /** Gates that wait for the user or for the clock, rather than for a problem to be fixed. */
+    private static final Set<Gate> DECISION_GATES = EnumSet.of(Gate.APPROVAL, Gate.PAUSED, Gate.WINDOW);
 
-    /** Gates that are closed only while a change of the spec waits. */
-    private static final Set<Gate> OF_CHANGES = EnumSet.of(Gate.WINDOW, Gate.APPROVAL);
+    /** Gates that are closed only while a spec change is pending. */
+    private static final Set<Gate> CHANGE_GATES = EnumSet.of(Gate.WINDOW, Gate.APPROVAL);
 
     private final EnsembleId id;
     private final Consumer<Consumer<ProgressListener>> changes;
@@ -36,7 +36,7 @@ final class Progress {
     private final Map<String, String> reported = new HashMap<>();
     private Optional<ClosedGate> closed = Optional.empty();
     private Optional<OngoingRollout> rollout = Optional.empty();
-    private Optional<Tried> lastTried = Optional.empty();
+    private Optional<AttemptKey> lastAttempt = Optional.empty();
     private Optional<String> awaited = Optional.empty();
     private boolean inherited;
     private Long generation;
@@ -48,10 +48,10 @@ final class Progress {
         this.health = new Health(changes);
     }
 
-    /** A step and how it ended, without words that differ from time to time. */
-    private record Tried(String step, Class<?> outcome) {}
+    /** Identifies a step and its outcome, without the reason, whose text varies. */
+    private record AttemptKey(String step, Class<?> outcome) {}
 
-    void seen(ReconcileResult latest) {
+    void update(ReconcileResult latest) {
         Instant now = latest.ended();
         Subject subject = new Subject(
                 id, latest.result().map(result -> result.status().source()).map(EnsembleStatus.SourceStatus::commit));
@@ -59,14 +59,15 @@ final class Progress {
             inherited = true;
             health.inherit(latest.result().get().observed().status(), now);
         }
-        health.cycle(subject, latest.failure(), now);
+        health.reportCycle(subject, latest.failure(), now);
         if (latest.failure().isEmpty()) {
-            succeeded(subject, latest.result().orElseThrow(), now);
+            trackSuccessfulCycle(subject, latest.result().orElseThrow(), now);
         } else {
-            // A cycle that fails in its step, or in its report, has observed the members
+            // A cycle that failed in its step or in its report has still observed the members
             latest.result()
                     .filter(result -> !result.observed().members().isEmpty())
-                    .ifPresent(result -> health.servers(subject, result, this::isRestarting, Optional.empty(), now));
+                    .ifPresent(result ->
+                            health.reportDegradation(subject, result, this::isRestarting, Optional.empty(), now));
         }
     }
 
@@ -74,27 +75,27 @@ final class Progress {
         return restarts.containsKey(member) && !restarts.get(member).has(RestartPhase.READY);
     }
 
-    private void succeeded(Subject subject, ReconcileCycle.Result result, Instant now) {
+    private void trackSuccessfulCycle(Subject subject, ReconcileCycle.Result result, Instant now) {
         beginOrRetarget(subject, result, now);
-        rollout.ifPresent(running -> running.seen(subject, result.status(), changes));
-        leader(subject, result.status().leader());
-        restarts(subject, result, now);
-        gate(subject, ClosedGate.of(result, now), now);
-        result.attempt().ifPresent(attempt -> tried(subject, attempt, result));
+        rollout.ifPresent(running -> running.reportPlannedRestarts(subject, result.status(), changes));
+        trackLeader(subject, result.status().leader());
+        trackRestarts(subject, result, now);
+        trackGate(subject, ClosedGate.of(result, now), now);
+        result.attempt().ifPresent(attempt -> trackAttempt(subject, attempt, result));
         Optional<ClosedGate> unexplained = closed.filter(gate -> rollout.isEmpty());
-        boolean healthy = health.servers(subject, result, this::isRestarting, unexplained, now);
-        health.obstacles(subject, result.status(), closed, healthy, now);
+        boolean healthy = health.reportDegradation(subject, result, this::isRestarting, unexplained, now);
+        health.reportObstacles(subject, result.status(), closed, healthy, now);
         if (result.decision().isDone()) {
             awaited = Optional.empty();
             rollout.map(running -> running.summary(now))
-                    .ifPresent(summary -> tell(to -> to.rolloutDone(subject, summary)));
+                    .ifPresent(summary -> publish(listener -> listener.rolloutDone(subject, summary)));
             rollout = Optional.empty();
             restarts.clear();
         }
-        conditions(subject, result.status());
+        reportConditions(subject, result.status());
     }
 
-    private void tell(Consumer<ProgressListener> change) {
+    private void publish(Consumer<ProgressListener> change) {
         changes.accept(change);
     }
 
@@ -110,13 +111,13 @@ final class Progress {
         if (rollout.isPresent()) {
             if (changed) {
                 rollout.get().retarget();
-                tell(to -> to.rolloutRetargeted(subject));
+                publish(listener -> listener.rolloutRetargeted(subject));
             }
         } else if (!result.decision().isDone() && (changed || changesSomething(result))) {
             Instant began = result.attempt().map(Attempt::began).orElse(now);
             rollout = Optional.of(new OngoingRollout(began));
             boolean found = first && result.status().wasBootstrapped();
-            tell(to -> to.rolloutBegan(subject, began, found));
+            publish(listener -> listener.rolloutBegan(subject, began, found));
         }
     }
 
@@ -124,31 +125,31 @@ final class Progress {
         boolean acts = result.attempt()
                 .filter(attempt -> attempt.step().kind() != StepKind.RunningSanityTest)
                 .isPresent();
-        // A change of the membership leaves no server outdated
+        // A membership change leaves no server outdated, so the gate is the only sign of it
         boolean waits =
-                result.decision().closedGate().filter(OF_CHANGES::contains).isPresent();
+                result.decision().closedGate().filter(CHANGE_GATES::contains).isPresent();
         return acts || waits || result.status().outdated() > 0;
     }
 
-    private void leader(Subject subject, Integer now) {
+    private void trackLeader(Subject subject, Integer now) {
         if (now != null) {
             if (leader != null && !leader.equals(now)) {
                 rollout.ifPresent(OngoingRollout::leaderChanged);
-                tell(to -> to.leaderChanged(subject, now));
+                publish(listener -> listener.leaderChanged(subject, now));
             }
             leader = now;
         }
     }
 
-    private void restarts(Subject subject, ReconcileCycle.Result result, Instant now) {
+    private void trackRestarts(Subject subject, ReconcileCycle.Result result, Instant now) {
         for (Member member : result.observed().members()) {
             Restart restart = restarts.get(member.id());
             if (restart != null) {
                 for (RestartPhase phase : restart.phases(member)) {
-                    boolean isNew = reached(subject, member.id(), phase, now);
+                    boolean isNew = recordPhase(subject, member.id(), phase, now);
                     if (isNew && phase == RestartPhase.SERVING) {
                         Duration took = Duration.between(restart.began(), now);
-                        tell(to -> to.memberBack(
+                        publish(listener -> listener.memberBack(
                                 subject, member.id(), member.server().describe(), took));
                     }
                 }
@@ -156,55 +157,56 @@ final class Progress {
         }
     }
 
-    private boolean reached(Subject subject, int member, RestartPhase phase, Instant now) {
+    private boolean recordPhase(Subject subject, int member, RestartPhase phase, Instant now) {
         Restart restart = restarts.get(member);
         boolean isNew = restart.reach(phase);
         if (isNew) {
             Duration took = Duration.between(restart.began(), now);
-            tell(to -> to.restartReached(subject, member, phase, took));
+            publish(listener -> listener.restartReached(subject, member, phase, took));
         }
         return isNew;
     }
 
-    /** A sanity test passed: the restarts before it are over. */
-    private void proven(Subject subject, Instant now) {
+    /** Completes the restarts of all ready members, after a sanity test has passed. */
+    private void completeRestarts(Subject subject, Instant now) {
         List.copyOf(restarts.keySet()).stream()
                 .filter(member -> restarts.get(member).has(RestartPhase.READY))
                 .forEach(member -> {
-                    reached(subject, member, RestartPhase.PROVEN, now);
+                    recordPhase(subject, member, RestartPhase.PROVEN, now);
                     restarts.remove(member);
                 });
     }
 
-    private void gate(Subject subject, Optional<ClosedGate> now, Instant at) {
-        if (now.isPresent() && closed.filter(now.get()::isAs).isPresent()) {
+    private void trackGate(Subject subject, Optional<ClosedGate> now, Instant at) {
+        if (now.isPresent() && closed.filter(now.get()::isSameState).isPresent()) {
             return;
         }
         Optional<ClosedGate> before = closed;
         closed = now;
         if (now.isPresent()) {
-            tell(to -> to.gateClosed(subject, now.get(), before));
-            now.filter(gate -> !gate.stalled() && DECISIONS.contains(gate.gate()))
-                    .ifPresent(gate -> awaits(subject, gate));
+            publish(listener -> listener.gateClosed(subject, now.get(), before));
+            now.filter(gate -> !gate.stalled() && DECISION_GATES.contains(gate.gate()))
+                    .ifPresent(gate -> reportAwaitedDecision(subject, gate));
         } else {
-            before.ifPresent(
-                    opened -> tell(to -> to.gateOpened(subject, opened, Duration.between(opened.since(), at))));
+            before.ifPresent(opened ->
+                    publish(listener -> listener.gateOpened(subject, opened, Duration.between(opened.since(), at))));
         }
     }
 
-    /** A member that goes down and comes back closes other gates in between, and the decision that is awaited stays the same. */
-    private void awaits(Subject subject, ClosedGate gate) {
+    /** Reports each awaited decision once, even if a restarting member closes other gates in between. */
+    private void reportAwaitedDecision(Subject subject, ClosedGate gate) {
         Optional<String> decision = Optional.of(gate.gate() + ": " + gate.reason());
         if (!decision.equals(awaited)) {
             awaited = decision;
-            tell(to -> to.decisionAwaited(subject, gate));
+            publish(listener -> listener.decisionAwaited(subject, gate));
         }
     }
 
-    private void tried(Subject subject, Attempt attempt, ReconcileCycle.Result result) {
+    private void trackAttempt(Subject subject, Attempt attempt, ReconcileCycle.Result result) {
         boolean applied = attempt.outcome().isApplied();
-        Tried now = new Tried(attempt.step().describe(), attempt.outcome().getClass());
-        if (applied || lastTried.filter(now::equals).isEmpty()) {
+        AttemptKey now =
+                new AttemptKey(attempt.step().describe(), attempt.outcome().getClass());
+        if (applied || lastAttempt.filter(now::equals).isEmpty()) {
             Optional<Member> member = attempt.step()
                     .affectedMember()
                     .flatMap(affected -> result.observed().members().stream()
@@ -212,30 +214,32 @@ final class Progress {
                             .findFirst());
             Optional<String> role =
                     member.filter(Member::serves).map(each -> each.server().describe());
-            tell(to -> to.stepTried(subject, attempt, role));
+            publish(listener -> listener.stepTried(subject, attempt, role));
             if (applied && attempt.step().kind().restartsMember()) {
-                member.flatMap(Member::instance).ifPresent(ended -> {
+                member.flatMap(Member::instance).ifPresent(old -> {
                     int restarted = member.get().id();
-                    restarts.put(restarted, new Restart(ended.uid(), attempt.began()));
-                    reached(subject, restarted, RestartPhase.ASKED, attempt.ended());
+                    restarts.put(restarted, new Restart(old.uid(), attempt.began()));
+                    recordPhase(subject, restarted, RestartPhase.ASKED, attempt.ended());
                 });
                 rollout.ifPresent(OngoingRollout::restarted);
                 awaited = Optional.empty();
             }
             if (applied && attempt.step().kind() == StepKind.RunningSanityTest) {
-                proven(subject, attempt.ended());
+                completeRestarts(subject, attempt.ended());
             }
         }
-        lastTried = Optional.of(now);
+        lastAttempt = Optional.of(now);
     }
 
-    private void conditions(Subject subject, EnsembleStatus status) {
-        condition("RemovalPending", status, message -> tell(to -> to.removalWaits(subject, message)));
-        condition("BackupFailing", status, message -> tell(to -> to.backupFails(subject, message)));
+    private void reportConditions(Subject subject, EnsembleStatus status) {
+        reportCondition(
+                "RemovalPending", status, message -> publish(listener -> listener.removalWaits(subject, message)));
+        reportCondition(
+                "BackupFailing", status, message -> publish(listener -> listener.backupFails(subject, message)));
     }
 
-    /** Reports a condition that is only there while it is true, once for each reason. */
-    private void condition(String type, EnsembleStatus status, Consumer<String> report) {
+    /** Reports a condition that is present only while it is true, once for each reason. */
+    private void reportCondition(String type, EnsembleStatus status, Consumer<String> report) {
         Optional<Condition> now = status.condition(type);
         String reason = now.map(Condition::reason).orElse("");
         if (now.isPresent() && !reason.equals(reported.get(type))) {

@@ -9,20 +9,21 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Derives what has changed from the results of the cycles: keeps the progress of each ensemble while it exists. An ensemble that
- * was settled when the process started, and stays so, causes no change. Thread-safe.
+ * Derives changes by comparing the results of consecutive cycles. An ensemble that is settled at startup, and stays
+ * settled, produces no changes. Thread-safe.
  *
- * <p>Gates close in several classes and on two platforms, so an omission would go unnoticed if each reported for itself. The
- * cost: a change between two cycles is not seen unless it is a step, and a closed gate is reported again after a restart.
+ * <p>Gates close in several classes and on two platforms. If each of them reported for itself, an omission would go
+ * unnoticed. The trade-off is that only steps are seen between two cycles, and that a closed gate is reported again
+ * after the daemon restarts.
  */
 public final class ProgressTracker implements Driver.Listener {
     private final Map<EnsembleId, Progress> ensembles = new ConcurrentHashMap<>();
     private final BiConsumer<EnsembleId, Consumer<ProgressListener>> changes;
 
     /**
-     * Creates a tracker that has seen no ensemble.
+     * Creates an empty tracker.
      *
-     * @param changes gets each change with its ensemble, and passes it on to those who want to know
+     * @param changes receives each change with its ensemble, and forwards it to the listeners
      */
     public ProgressTracker(BiConsumer<EnsembleId, Consumer<ProgressListener>> changes) {
         this.changes = changes;
@@ -30,18 +31,18 @@ public final class ProgressTracker implements Driver.Listener {
 
     @Override
     public void seen(EnsembleId id, ReconcileResult latest) {
-        ensembles.computeIfAbsent(id, this::first).seen(latest);
+        ensembles.computeIfAbsent(id, this::startTracking).update(latest);
     }
 
-    private Progress first(EnsembleId id) {
-        changes.accept(id, to -> to.firstSeen(id));
+    private Progress startTracking(EnsembleId id) {
+        changes.accept(id, listener -> listener.firstSeen(id));
         return new Progress(id, change -> changes.accept(id, change));
     }
 
     @Override
     public void gone(EnsembleId id) {
         if (ensembles.remove(id) != null) {
-            changes.accept(id, to -> to.removed(id));
+            changes.accept(id, listener -> listener.removed(id));
         }
     }
 }

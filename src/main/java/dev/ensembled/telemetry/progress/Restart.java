@@ -8,19 +8,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** A restart of a member, from the step that ended its instance on. Used by one thread at a time. */
+/** A member's restart, beginning with the step that terminated its instance. Used by one thread at a time. */
 final class Restart {
-    private final String ended;
+    private final String terminatedUid;
     private final Instant began;
     private final Set<RestartPhase> reached = EnumSet.noneOf(RestartPhase.class);
 
     /**
      * Creates a restart.
      *
-     * @param ended the UID of the instance that the step ended
+     * @param terminatedUid the UID of the instance that the step terminated
      */
-    Restart(String ended, Instant began) {
-        this.ended = ended;
+    Restart(String terminatedUid, Instant began) {
+        this.terminatedUid = terminatedUid;
         this.began = began;
     }
 
@@ -37,10 +37,10 @@ final class Restart {
         return reached.contains(phase);
     }
 
-    /** The phases that the member has reached by now, in their order, without those that a step reaches. */
+    /** The observable phases that the member has reached, in order. Excludes ASKED and PROVEN, which steps report. */
     List<RestartPhase> phases(Member member) {
         Optional<Instance> next =
-                member.instance().filter(instance -> !instance.uid().equals(ended));
+                member.instance().filter(instance -> !instance.uid().equals(terminatedUid));
         if (next.isEmpty()) {
             return member.instance().isEmpty() ? List.of(RestartPhase.GONE) : List.of();
         }

@@ -1,17 +1,17 @@
 package dev.ensembled.telemetry.progress;
 
-/** How far a restart of a member has come, in the order in which the phases are reached. */
+/** The phases of a member's restart, in order. */
 public enum RestartPhase {
-    /** The platform has accepted the request to end the instance. */
+    /** The platform has accepted the request to terminate the instance. */
     ASKED,
-    /** The instance that was asked to end does not exist any more. */
+    /** The old instance no longer exists. */
     GONE,
-    /** The process of the next instance runs. */
+    /** The process of the new instance is running. */
     RUNNING,
-    /** Its server serves. */
+    /** The server is serving. */
     SERVING,
-    /** It is ready, so that clients are sent to it. */
+    /** The instance is ready, and receives client traffic. */
     READY,
-    /** A sanity test passed after it was ready. */
+    /** A sanity test passed after the instance became ready. */
     PROVEN
 }

@@ -3,9 +3,9 @@ package dev.ensembled.telemetry.progress;
 import java.time.Duration;
 
 /**
- * What a rollout took, as far as this process has seen it.
+ * The totals of a rollout, as far as this process observed it.
  *
  * @param restarts the number of members that were restarted or replaced
- * @param leaderChanges how many times another member was seen to lead
+ * @param leaderChanges the number of observed leader changes
  */
 public record RolloutSummary(Duration took, int restarts, int leaderChanges) {}

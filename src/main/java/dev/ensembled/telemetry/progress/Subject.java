@@ -4,8 +4,8 @@ import dev.ensembled.reconciler.spec.model.EnsembleId;
 import java.util.Optional;
 
 /**
- * What a change is about.
+ * The ensemble and the commit that a change refers to.
  *
- * @param commit from which the spec was accepted; empty if it is not from a Git source
+ * @param commit the commit of the accepted spec; empty if the spec is not from a Git source
  */
 public record Subject(EnsembleId ensemble, Optional<String> commit) {}

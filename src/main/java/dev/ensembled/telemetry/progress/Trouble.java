@@ -9,67 +9,70 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides when one kind of trouble of an ensemble is reported, and when its all-clear. Each cause is reported once until the all-clear.
- * Trouble that returns soon after an all-clear flaps, as in a crash loop, and its next all-clear waits until it has stayed away. Used by
- * one thread at a time.
+ * Decides when to report one kind of problem of an ensemble, and when to report its recovery. Each cause is reported
+ * once until the recovery. A problem that returns soon after a recovery is flapping, as in a crash loop, and its next
+ * recovery is reported only after a quiet period. Used by one thread at a time.
  */
 final class Trouble {
-    /** As long as a container must run before the kubelet resets its back-off. */
-    static final Duration CALM = Duration.ofMinutes(10);
+    /** The quiet period. It equals the time that a container must run before the kubelet resets its back-off. */
+    static final Duration QUIET_PERIOD = Duration.ofMinutes(10);
 
-    private final Duration patience;
+    private final Duration gracePeriod;
     private final Map<String, Instant> causes = new HashMap<>();
     private final Set<String> reported = new HashSet<>();
     private Optional<Instant> since = Optional.empty();
-    private Optional<Instant> wellSince = Optional.empty();
+    private Optional<Instant> healthySince = Optional.empty();
     private Instant flapsUntil = Instant.MIN;
-    private boolean flaps;
+    private boolean flapping;
 
-    /** Creates trouble whose causes are reported when they have lasted for this time. */
-    Trouble(Duration patience) {
-        this.patience = patience;
+    /** Creates a tracker that reports a cause once it has lasted for the grace period. */
+    Trouble(Duration gracePeriod) {
+        this.gracePeriod = gracePeriod;
     }
 
-    /** Takes over trouble that the stored status shows: the process that reported it cannot send the all-clear any more. */
+    /**
+     * Takes over a problem from the stored status, because the process that reported it can no longer report its
+     * recovery.
+     */
     void inherit(Instant began, Instant now) {
-        if (!now.isBefore(began.plus(patience))) {
+        if (!now.isBefore(began.plus(gracePeriod))) {
             since = Optional.of(since.filter(began::isAfter).orElse(began));
         }
     }
 
-    /** Records the causes that are present now, and returns whether one of them is to be reported. */
-    boolean isNews(Set<String> present, Instant now) {
+    /** Records the current causes, and returns whether any of them is due to be reported. */
+    boolean shouldReport(Set<String> present, Instant now) {
         causes.keySet().retainAll(present);
-        boolean news = false;
+        boolean due = false;
         for (String cause : present) {
             Instant began = causes.computeIfAbsent(cause, first -> now);
-            if (!now.isBefore(began.plus(patience)) && reported.add(cause)) {
-                flaps |= now.isBefore(flapsUntil);
+            if (!now.isBefore(began.plus(gracePeriod)) && reported.add(cause)) {
+                flapping |= now.isBefore(flapsUntil);
                 since = since.or(() -> Optional.of(began));
-                news = true;
+                due = true;
             }
         }
-        return news;
+        return due;
     }
 
-    /** Records whether all is well now; returns how long the trouble lasted if its all-clear is due. */
-    Optional<Duration> ends(boolean well, Instant now) {
-        wellSince = well ? wellSince.or(() -> Optional.of(now)) : Optional.empty();
-        Optional<Duration> lasted = wellSince
-                .filter(end -> !flaps || !now.isBefore(end.plus(CALM)))
+    /** Records whether the problem is absent, and returns how long it lasted if its recovery is due to be reported. */
+    Optional<Duration> checkRecovery(boolean healthy, Instant now) {
+        healthySince = healthy ? healthySince.or(() -> Optional.of(now)) : Optional.empty();
+        Optional<Duration> lasted = healthySince
+                .filter(end -> !flapping || !now.isBefore(end.plus(QUIET_PERIOD)))
                 .flatMap(end -> since.map(began -> Duration.between(began, end)));
         if (lasted.isPresent()) {
             since = Optional.empty();
             reported.clear();
-            flaps = false;
-            flapsUntil = now.plus(CALM);
+            flapping = false;
+            flapsUntil = now.plus(QUIET_PERIOD);
         }
         return lasted;
     }
 
-    /** Another spec was accepted. It may be the fix, whose all-clear must not wait. */
+    /** Resets flap detection. The new spec may be the fix, and the recovery should then be reported immediately. */
     void specChanged() {
-        flaps = false;
+        flapping = false;
         flapsUntil = Instant.MIN;
     }
 }

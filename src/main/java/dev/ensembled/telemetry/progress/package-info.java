@@ -1,2 +1,5 @@
-/** What changed in the rollout and in the health of each ensemble, derived from the results of the cycles. Decides nothing. */
+/**
+ * Derives the changes in each ensemble's rollout and health from the results of its cycles. No decision depends on
+ * them.
+ */
 package dev.ensembled.telemetry.progress;

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jboss.logging.Logger;
 
-/** Logs when the export begins to fail, and when it works again, rather than each failure. Thread-safe. */
+/** Logs when the export starts to fail and when it recovers, instead of logging every failure. Thread-safe. */
 final class ReportingExporter implements SpanExporter {
     private static final Logger LOG = Logger.getLogger(ReportingExporter.class);
 
@@ -40,10 +40,10 @@ final class ReportingExporter implements SpanExporter {
         }
     }
 
-    /** The JDK's client does not say why it could not connect. */
+    /** Returns the root cause, because the JDK client's own exception does not say why it could not connect. */
     private static String reason(Throwable failure) {
         if (failure == null) {
-            return "the receiver did not take them";
+            return "the receiver did not accept them";
         }
         return failure.getCause() == null
                 ? Optional.ofNullable(failure.getMessage())

@@ -22,10 +22,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The trace of one rollout: a span for it, and below it one for each step and one for each time that a gate holds it. Only the
- * spans of the rollout, of the closed gate and of members that are not back yet are open. Used by one thread at a time.
+ * The trace of one rollout: a root span, with a child span for each step and for each wait at a gate. The only open
+ * spans are those of the rollout, the closed gate, and the members that are not back yet. Used by one thread at a time.
  *
- * <p>A new process starts a new trace, since continuing one would need its id in the status.
+ * <p>A new process starts a new trace, since continuing a trace would require storing its id in the status.
  */
 final class RolloutTrace {
     private final Tracer tracer;
@@ -34,19 +34,19 @@ final class RolloutTrace {
     private final Map<Integer, Restarted> restarted = new TreeMap<>();
     private Optional<Span> gate = Optional.empty();
 
-    /** The span of a step that restarts a member, which lasts until the member has proven that it is back. */
+    /** The span of a step that restarts a member. It stays open until the member passes a sanity test. */
     private record Restarted(Span span, Instant began) {}
 
     RolloutTrace(Tracer tracer, Subject subject, Instant began, boolean foundInProgress) {
         this.tracer = tracer;
         this.began = began;
-        this.rollout = about(subject, "rollout", began)
+        this.rollout = spanBuilder(subject, "rollout", began)
                 .setNoParent()
                 .setAttribute(TraceKeys.FOUND_IN_PROGRESS, foundInProgress)
                 .startSpan();
     }
 
-    private SpanBuilder about(Subject subject, String name, Instant start) {
+    private SpanBuilder spanBuilder(Subject subject, String name, Instant start) {
         SpanBuilder span = tracer.spanBuilder(name)
                 .setStartTimestamp(start)
                 .setAttribute(TraceKeys.NAMESPACE, subject.ensemble().namespace())
@@ -56,10 +56,10 @@ final class RolloutTrace {
     }
 
     private SpanBuilder child(Subject subject, String name, Instant start) {
-        return about(subject, name, start).setParent(Context.root().with(rollout));
+        return spanBuilder(subject, name, start).setParent(Context.root().with(rollout));
     }
 
-    /** The id of the trace; empty if it is not exported, since it is not part of the sample. */
+    /** The trace id; empty if the trace is not sampled. */
     Optional<String> id() {
         return Optional.of(rollout.getSpanContext())
                 .filter(SpanContext::isSampled)
@@ -78,7 +78,7 @@ final class RolloutTrace {
         rollout.addEvent("another leader", Attributes.of(TraceKeys.MEMBER, (long) member));
     }
 
-    void tried(Subject subject, Attempt attempt, Optional<String> role) {
+    void stepTried(Subject subject, Attempt attempt, Optional<String> role) {
         SpanBuilder step = child(subject, attempt.step().kind().name(), attempt.began())
                 .setAttribute(
                         TraceKeys.STEP, DisplayText.sentences(attempt.step().describe()));
@@ -100,7 +100,7 @@ final class RolloutTrace {
         }
     }
 
-    void reached(int member, RestartPhase phase, Duration took) {
+    void restartReached(int member, RestartPhase phase, Duration took) {
         Restarted restart = restarted.get(member);
         if (restart != null) {
             Instant at = restart.began().plus(took);
@@ -112,9 +112,9 @@ final class RolloutTrace {
         }
     }
 
-    /** A gate holds the rollout from now on, instead of the one that did before. */
-    void held(Subject subject, ClosedGate closed, Instant since) {
-        released(since);
+    /** Starts the span of a closed gate, and ends the span of the previous gate. */
+    void gateClosed(Subject subject, ClosedGate closed, Instant since) {
+        gateOpened(since);
         Span span = child(subject, "gate " + closed.gate(), since)
                 .setAttribute(TraceKeys.GATE, closed.gate().toString())
                 .setAttribute(TraceKeys.OPENS, closed.gate().waitsFor().name().toLowerCase(Locale.ROOT))
@@ -127,7 +127,7 @@ final class RolloutTrace {
         gate = Optional.of(span);
     }
 
-    void released(Instant at) {
+    void gateOpened(Instant at) {
         gate.ifPresent(span -> span.end(at));
         gate = Optional.empty();
     }
@@ -144,7 +144,7 @@ final class RolloutTrace {
      * @param outcome how the rollout ended, in one word
      */
     void end(String outcome, Instant at) {
-        released(at);
+        gateOpened(at);
         restarted.values().forEach(restart -> restart.span().end(at));
         restarted.clear();
         rollout.setAttribute(TraceKeys.OUTCOME, outcome);
@@ -152,14 +152,14 @@ final class RolloutTrace {
     }
 
     /**
-     * Adds to the span of a step how it ended, and why: of the outcome where it says so, else of the decision.
+     * Adds a step's outcome and reason to its span. An applied step gets the reason of the decision.
      *
-     * @param decided why the step was decided
+     * @param decisionReason why the step was chosen
      */
-    private record StepOutcome(Span span, String decided) implements Outcome.Visitor<Span> {
+    private record StepOutcome(Span span, String decisionReason) implements Outcome.Visitor<Span> {
         @Override
         public Span visit(Outcome.Applied outcome) {
-            return with(outcome, decided);
+            return with(outcome, decisionReason);
         }
 
         @Override

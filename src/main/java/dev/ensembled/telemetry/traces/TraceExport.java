@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends spans, as the standard variables of OpenTelemetry say, on a thread of its own. At most 2,048 spans wait; what comes
- * while the receiver does not answer for so long is dropped. Thread-safe.
+ * Exports spans on a background thread, configured by the standard OpenTelemetry environment variables. At most 2,048
+ * spans are queued; further spans are dropped while the receiver does not respond. Thread-safe.
  */
 final class TraceExport implements AutoCloseable {
     private static final String NAME = "ensembled";
@@ -21,13 +21,13 @@ final class TraceExport implements AutoCloseable {
     private static final String PROTOCOL = "otel.exporter.otlp.protocol";
     private static final String HTTP = "http/protobuf";
 
-    /** The pod has 10 seconds to end, and its last cycles may take 5 of them. */
-    private static final int SECONDS_AT_THE_END = 3;
+    /** The pod has 10 seconds to terminate, and the last cycles may take 5 of them. */
+    private static final int SHUTDOWN_SECONDS = 3;
 
     private final OpenTelemetrySdk sdk;
     private final String version;
 
-    /** Begins to export, or throws an exception that says what is invalid. */
+    /** Starts the exporter, or throws an exception that names the invalid setting. */
     TraceExport(String version) {
         this.version = version;
         this.sdk = AutoConfiguredOpenTelemetrySdk.builder()
@@ -64,9 +64,9 @@ final class TraceExport implements AutoCloseable {
         return sdk.getTracer(NAME, version);
     }
 
-    /** Sends what waits, as far as the receiver takes it at once. */
+    /** Flushes the queued spans, with a short timeout. */
     @Override
     public void close() {
-        sdk.shutdown().join(SECONDS_AT_THE_END, TimeUnit.SECONDS);
+        sdk.shutdown().join(SHUTDOWN_SECONDS, TimeUnit.SECONDS);
     }
 }

@@ -3,7 +3,7 @@ package dev.ensembled.telemetry.traces;
 import io.opentelemetry.api.common.AttributeKey;
 import java.util.List;
 
-/** The attributes of spans, as docs/traces.md explains them: those of the semantic conventions where there are any. */
+/** The span attributes that docs/traces.md describes. They follow the semantic conventions where possible. */
 final class TraceKeys {
     static final AttributeKey<String> NAMESPACE = AttributeKey.stringKey("k8s.namespace.name");
     static final AttributeKey<String> COMMIT = AttributeKey.stringKey("vcs.ref.head.revision");

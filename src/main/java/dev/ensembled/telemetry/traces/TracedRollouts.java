@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.eclipse.microprofile.config.Config;
 import org.jboss.logging.Logger;
 
-/** Passes each change to the trace of the rollout that it belongs to. Changes outside of rollouts are not traced. Thread-safe. */
+/** Forwards each change to the trace of its rollout. Changes outside a rollout are not traced. Thread-safe. */
 public final class TracedRollouts implements ProgressListener, AutoCloseable {
     private static final Logger LOG = Logger.getLogger(TracedRollouts.class);
 
@@ -32,9 +32,9 @@ public final class TracedRollouts implements ProgressListener, AutoCloseable {
     private final Map<EnsembleId, ClosedGate> closedGates = new ConcurrentHashMap<>();
 
     /**
-     * Creates a listener without rollouts.
+     * Creates a listener.
      *
-     * @param close ends the export of what was traced
+     * @param close shuts down the exporter
      */
     TracedRollouts(Tracer tracer, Clock clock, Runnable close) {
         this.tracer = tracer;
@@ -42,7 +42,7 @@ public final class TracedRollouts implements ProgressListener, AutoCloseable {
         this.close = close;
     }
 
-    /** Exports traces if the standard variables of OpenTelemetry name a receiver, and are valid. */
+    /** Starts exporting traces if the standard OpenTelemetry variables name a receiver and are valid. */
     public static Optional<TracedRollouts> export(Config config, Clock clock) {
         boolean hasReceiver = Stream.of("otel.exporter.otlp.endpoint", "otel.exporter.otlp.traces.endpoint")
                 .anyMatch(name -> config.getOptionalValue(name, String.class).isPresent());
@@ -53,7 +53,7 @@ public final class TracedRollouts implements ProgressListener, AutoCloseable {
             TraceExport export = new TraceExport(config.getValue("quarkus.application.version", String.class));
             return Optional.of(new TracedRollouts(export.tracer(), clock, export::close));
         } catch (RuntimeException e) {
-            // Rollouts matter more than their traces
+            // Invalid trace settings must not prevent rollouts
             LogEntry.of("invalid settings of traces, rollouts are not traced")
                     .with(LogKey.REASON, e.getMessage())
                     .with(LogKey.DOCS, "docs/traces.md")
@@ -62,12 +62,12 @@ public final class TracedRollouts implements ProgressListener, AutoCloseable {
         }
     }
 
-    /** The id of the trace of the rollout that is in progress; empty if there is none, or it is not exported. */
+    /** The trace id of the rollout in progress; empty if there is no rollout, or its trace is not sampled. */
     public Optional<String> traceId(EnsembleId ensemble) {
         return Optional.ofNullable(rollouts.get(ensemble)).flatMap(RolloutTrace::id);
     }
 
-    private void during(Subject subject, Consumer<RolloutTrace> change) {
+    private void withTrace(Subject subject, Consumer<RolloutTrace> change) {
         Optional.ofNullable(rollouts.get(subject.ensemble())).ifPresent(change);
     }
 
@@ -75,39 +75,40 @@ public final class TracedRollouts implements ProgressListener, AutoCloseable {
     public void rolloutBegan(Subject subject, Instant at, boolean foundInProgress) {
         RolloutTrace rollout = new RolloutTrace(tracer, subject, at, foundInProgress);
         rollouts.put(subject.ensemble(), rollout);
-        Optional.ofNullable(closedGates.get(subject.ensemble())).ifPresent(gate -> rollout.held(subject, gate, at));
+        Optional.ofNullable(closedGates.get(subject.ensemble()))
+                .ifPresent(gate -> rollout.gateClosed(subject, gate, at));
     }
 
     @Override
     public void rolloutRetargeted(Subject subject) {
-        during(subject, rollout -> rollout.retargeted(subject));
+        withTrace(subject, rollout -> rollout.retargeted(subject));
     }
 
     @Override
     public void stepTried(Subject subject, Attempt attempt, Optional<String> role) {
-        during(subject, rollout -> rollout.tried(subject, attempt, role));
+        withTrace(subject, rollout -> rollout.stepTried(subject, attempt, role));
     }
 
     @Override
     public void restartReached(Subject subject, int member, RestartPhase phase, Duration took) {
-        during(subject, rollout -> rollout.reached(member, phase, took));
+        withTrace(subject, rollout -> rollout.restartReached(member, phase, took));
     }
 
     @Override
     public void leaderChanged(Subject subject, int member) {
-        during(subject, rollout -> rollout.leaderChanged(member));
+        withTrace(subject, rollout -> rollout.leaderChanged(member));
     }
 
     @Override
     public void gateClosed(Subject subject, ClosedGate gate, Optional<ClosedGate> before) {
         closedGates.put(subject.ensemble(), gate);
-        during(subject, rollout -> rollout.held(subject, gate, gate.since()));
+        withTrace(subject, rollout -> rollout.gateClosed(subject, gate, gate.since()));
     }
 
     @Override
     public void gateOpened(Subject subject, ClosedGate gate, Duration closedFor) {
         closedGates.remove(subject.ensemble());
-        during(subject, rollout -> rollout.released(gate.since().plus(closedFor)));
+        withTrace(subject, rollout -> rollout.gateOpened(gate.since().plus(closedFor)));
     }
 
     @Override
@@ -127,7 +128,7 @@ public final class TracedRollouts implements ProgressListener, AutoCloseable {
         }
     }
 
-    /** Ends the traces of all rollouts, and sends them. The next process traces what is left of each rollout. */
+    /** Ends and flushes the traces of all rollouts. The next process traces the rest of each rollout. */
     @Override
     public void close() {
         rollouts.values().forEach(rollout -> rollout.end("interrupted", clock.instant()));

@@ -1,5 +1,5 @@
 /**
- * A trace of each rollout, for a receiver that understands the OpenTelemetry protocol; docs/traces.md describes it. No
- * class of OpenTelemetry is loaded unless the environment names a receiver.
+ * Exports a trace of each rollout over OTLP; see docs/traces.md. No OpenTelemetry class is loaded unless the
+ * environment names a receiver.
  */
 package dev.ensembled.telemetry.traces;
