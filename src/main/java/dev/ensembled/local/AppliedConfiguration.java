@@ -8,11 +8,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What was applied last for an ensemble. Its servers are started from this, also by the next daemon.
+ * The configuration that was last applied to an ensemble. Its servers are started from it, even after the daemon
+ * restarts.
  *
- * @param replicas the number of replicas, counted from member 1; stored under its former name {@code places}, and null in
- *     a file of a version that did not store the number
- * @param ended whether the ensemble was removed: then no server is started, and the data stays
+ * @param replicas the number of replicas, counted from member 1; stored under its old name {@code places}, and null in
+ *     files from versions that did not store it
+ * @param ended whether the ensemble was removed, in which case no server is started and the data is kept
  */
 record AppliedConfiguration(ServerConfiguration target, @JsonProperty("places") Integer replicas, boolean ended) {
 
@@ -20,12 +21,12 @@ record AppliedConfiguration(ServerConfiguration target, @JsonProperty("places") 
         Objects.requireNonNull(target, "target");
     }
 
-    /** Returns what the servers have certificates for, by what was applied last. */
+    /** Returns the certificates that the last applied configuration uses. */
     static Set<CertificateUse> certificates(Optional<AppliedConfiguration> applied) {
         return applied.map(last -> CertificateUse.of(last.target().aspects())).orElse(Set.of());
     }
 
-    AppliedConfiguration withReplicas(int other) {
-        return new AppliedConfiguration(target, other, ended);
+    AppliedConfiguration withReplicas(int newReplicas) {
+        return new AppliedConfiguration(target, newReplicas, ended);
     }
 }

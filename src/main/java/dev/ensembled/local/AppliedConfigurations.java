@@ -6,10 +6,12 @@ import dev.ensembled.reconciler.spec.model.EnsembleId;
 import java.io.IOException;
 import java.util.Optional;
 
-/** What was applied last for each ensemble, stored in {@code applied.json} in the ensemble's directory. */
+/** The last applied configuration of each ensemble, stored as {@code applied.json} in the ensemble's directory. */
 record AppliedConfigurations(Directories directories) {
 
-    /** What the servers of an ensemble are started from; empty if nothing was applied or the ensemble was ended. */
+    /**
+     * The configuration from which an ensemble's servers start; empty if none was applied or the ensemble was removed.
+     */
     Optional<AppliedConfiguration> of(EnsembleId id) throws IOException {
         return read(id).filter(applied -> !applied.ended());
     }
@@ -22,8 +24,8 @@ record AppliedConfigurations(Directories directories) {
         }
     }
 
-    /** Like {@code of}, but also returns the target of an ensemble that was ended. */
-    Optional<AppliedConfiguration> includingEnded(EnsembleId id) throws IOException {
+    /** Like {@code of}, but also returns the configuration of a removed ensemble. */
+    Optional<AppliedConfiguration> includingRemoved(EnsembleId id) throws IOException {
         return read(id);
     }
 
@@ -32,7 +34,7 @@ record AppliedConfigurations(Directories directories) {
         if (applied.isEmpty() || applied.get().replicas() != null) {
             return applied;
         }
-        // The file is of a version in which each server with data was a replica permanently.
+        // The file is from an older version, in which every server with data counted as a replica.
         var withData = directories.withData(id);
         return Optional.of(applied.get().withReplicas(withData.isEmpty() ? 0 : withData.last()));
     }

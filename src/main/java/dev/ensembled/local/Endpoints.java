@@ -8,8 +8,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The file {@code endpoints.json} for scripts: the web and health addresses, and each ensemble with its members. The file is
- * replaced atomically, and only when its content changes. Thread-safe.
+ * Writes {@code endpoints.json}, where scripts find the web and health addresses and the members of each ensemble. The
+ * file is replaced atomically, and only when its content changes. Thread-safe.
  */
 public final class Endpoints {
     private final JsonFile file;
@@ -25,8 +25,8 @@ public final class Endpoints {
     /**
      * One ensemble.
      *
-     * @param connectString the client addresses of all members, in the format of a ZooKeeper client's connect string
-     * @param tlsConnectString the same for clients with TLS; null if there are no such addresses
+     * @param connectString the client addresses of all members, as a ZooKeeper connect string
+     * @param tlsConnectString the same for TLS clients; null if no member has a TLS port
      */
     public record Ensemble(
             String namespace, String name, String connectString, String tlsConnectString, List<Endpoint> members) {
@@ -38,7 +38,7 @@ public final class Endpoints {
     /**
      * One member.
      *
-     * @param role "leader", "follower" or "observer", or its state without a role: "not serving", "down", "unknown"
+     * @param role "leader", "follower" or "observer"; otherwise "not serving", "down" or "unknown"
      * @param pid the process id; null while no process runs
      * @param services the addresses of its other services by name, such as admin and metrics
      */
@@ -52,7 +52,6 @@ public final class Endpoints {
         this.file = new JsonFile(dir.resolve("endpoints.json"), "It is recreated automatically");
     }
 
-    /** The path of the file. */
     public Path path() {
         return file.path();
     }
@@ -60,7 +59,7 @@ public final class Endpoints {
     /** Writes the file, unless it already has this content. */
     public synchronized void write(Content content) throws IOException {
         if (last == null) {
-            last = readable();
+            last = readExisting();
         }
         if (!content.equals(last)) {
             file.write(content);
@@ -68,8 +67,8 @@ public final class Endpoints {
         }
     }
 
-    /** The content that an earlier daemon wrote; null if it cannot be read, because the file is replaced in this case. */
-    private Content readable() {
+    /** Returns the content that an earlier daemon wrote, or null if the file is unreadable and must be replaced. */
+    private Content readExisting() {
         try {
             return file.read(Content.class).orElse(null);
         } catch (IOException e) {

@@ -33,7 +33,7 @@ final class LocalData implements EnsembleData {
     private final AppliedConfigurations applied;
     private final PortAllocation ports;
     private final ServerCommand command;
-    /** The ensembles of which this process has a copy, or makes one. */
+    /** The ensembles for which this process is making a copy, or still holds one. */
     private final Set<EnsembleId> copying = new HashSet<>();
 
     LocalData(Directories directories, AppliedConfigurations applied, PortAllocation ports, ServerCommand command) {
@@ -64,20 +64,20 @@ final class LocalData implements EnsembleData {
         synchronized (copying) {
             copying.add(id);
         }
-        Ports lent = ports.lend();
+        Ports reserved = ports.reserve();
         try {
             IntFunction<Endpoint> members = ports.endpoints(id, committed);
             List<String> membership = MembershipText.lines(
                     committed.with(CopyScript.LEARNER, false),
-                    server -> server == CopyScript.LEARNER ? lent.endpoint() : members.apply(server));
-            Path made = process.run(id, last.target(), lent, membership, source, command);
-            Result result = Result.of(Files.readString(made.resolve(CopyScript.RESULT)));
-            return new Copy(result, () -> Files.newInputStream(made.resolve(result.file())), () -> end(id));
+                    server -> server == CopyScript.LEARNER ? reserved.endpoint() : members.apply(server));
+            Path output = process.run(id, last.target(), reserved, membership, source, command);
+            Result result = Result.of(Files.readString(output.resolve(CopyScript.RESULT)));
+            return new Copy(result, () -> Files.newInputStream(output.resolve(result.file())), () -> discardCopy(id));
         } catch (IOException | InterruptedException | RuntimeException e) {
-            end(id);
+            discardCopy(id);
             throw e;
         } finally {
-            ports.takeBack(lent);
+            ports.release(reserved);
         }
     }
 
@@ -95,11 +95,11 @@ final class LocalData implements EnsembleData {
         }
     }
 
-    /** Directories are always within reach. */
+    /** Does nothing, because local directories are always accessible. */
     @Override
     public void requireVolumes(Desired desired, Set<Integer> servers) {}
 
-    private void end(EnsembleId id) {
+    private void discardCopy(EnsembleId id) {
         synchronized (copying) {
             copying.remove(id);
             try {

@@ -47,9 +47,9 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Observes the processes of one ensemble and queries their servers; it changes nothing. Thread-safe. */
+/** Observes the processes of one ensemble and queries their servers, without side effects. Thread-safe. */
 final class LocalObserver {
-    /** A server on a busy machine misses single answers. */
+    /** On a busy machine, a healthy server occasionally misses a probe. */
     private static final Duration UNRESPONSIVE_AFTER = Duration.ofSeconds(15);
 
     private final Supervisor supervisor;
@@ -68,19 +68,18 @@ final class LocalObserver {
     /**
      * Observes the ensemble once.
      *
-     * @param applied what was applied last
-     *  @param wanted returns the configuration for servers that start now, from what is observed of the members
+     * @param applied the last applied configuration
+     * @param desiredConfiguration computes the configuration for newly started servers from the observed members
      * @param withData the ids of the servers that may have data
      */
     Observed observe(
             Desired desired,
             Optional<AppliedConfiguration> applied,
-            Function<List<Member>, ServerConfiguration> wanted,
+            Function<List<Member>, ServerConfiguration> desiredConfiguration,
             SortedSet<Integer> withData,
             EnsembleStatus status) {
         SortedMap<Integer, ServerSlot> slots = supervisor.slots(desired.id());
-        // Read before the servers are queried: the answer of a later process must not be attributed to an earlier
-        // process.
+        // Read before the servers are queried, so that a new process's answer is not attributed to its predecessor.
         Map<Integer, SlotState> states = new HashMap<>();
         slots.forEach((id, slot) -> states.put(id, slot.state()));
         Map<Integer, Server> servers = servers(slots, states);
@@ -94,7 +93,7 @@ final class LocalObserver {
                 .toList();
         List<Volume> volumes = withData.stream().map(id -> volume(desired, id)).toList();
         int replicas = ReplicaCount.wanted(desired, members, status, !withData.isEmpty(), volumes);
-        ServerConfiguration next = wanted.apply(members);
+        ServerConfiguration next = desiredConfiguration.apply(members);
         Set<CertificateUse> inUse = AppliedConfiguration.certificates(applied);
         ServerConfiguration released = applied.map(AppliedConfiguration::target).orElse(next);
         List<ObjectState> stores = certificates.states(desired, inUse, () -> supervisor.aspects(desired.id()));
@@ -102,12 +101,11 @@ final class LocalObserver {
         Optional<Unreleased> unreleased = next.differences(released).isEmpty()
                 ? Optional.empty()
                 : Optional.of(Unreleased.of(
-                        next.aspects(), members, plus(stores, configuration(desired.id(), applied, next, replicas))));
-        // There is no fallback: a process that ends starts again from what was applied last, so a withdrawal would also
-        // roll back the server
-        // that shows the failure, and the revision would be tried without end.
+                        next.aspects(), members, append(stores, configuration(desired.id(), applied, next, replicas))));
+        // Local mode reports no fallback revision. A crashed process restarts from the last applied configuration, so a
+        // withdrawal would also revert the failing server, and the revision would be retried forever.
         return new Observed(
-                        plus(stores, configuration),
+                        append(stores, configuration),
                         new Revisions(
                                 Optional.of(revision(released))
                                         .filter(target -> configuration.state() == State.CURRENT),
@@ -124,7 +122,7 @@ final class LocalObserver {
                 .withConnection(connection(slots));
     }
 
-    /** There is no Service on this machine. */
+    /** Lists the servers' own addresses, because local mode has no Service. */
     private static Optional<Connection> connection(SortedMap<Integer, ServerSlot> slots) {
         Optional<String> secure = joined(slots.values().stream()
                 .flatMap(slot ->
@@ -138,7 +136,7 @@ final class LocalObserver {
         return addresses.reduce((first, next) -> first + "," + next);
     }
 
-    private static List<ObjectState> plus(List<ObjectState> stores, ObjectState configuration) {
+    private static List<ObjectState> append(List<ObjectState> stores, ObjectState configuration) {
         return Stream.concat(stores.stream(), Stream.of(configuration)).toList();
     }
 
@@ -192,7 +190,7 @@ final class LocalObserver {
         ProcessRecord process = state.record().orElseThrow();
         String slot = slotName(ensemble, id);
         Instant since = readySince.of(slot, process, server, clock.instant());
-        // The reason why the previous process ended no longer applies when this process has served.
+        // Once this process has served, the exit reason of the previous process no longer applies.
         boolean hasServed = state.running() && readySince.hasServed(slot, process);
         Instance.Builder instance = Instance.builder(ensemble.name() + "-" + (id - 1), process.uid(), process.created())
                 .revision(process.revision(), process.aspects())
@@ -202,7 +200,7 @@ final class LocalObserver {
                 .message(hasServed ? "" : state.message())
                 .starting(state.running() && !hasServed)
                 .ready(server.isServing(), since)
-                // A server that answers has read its data.
+                // A server that responds has loaded its data.
                 .disk(server.isDown() ? state.disk() : Instance.Disk.FINE)
                 .permit(state.permit());
         boolean unresponsive = server.timedOut()
@@ -216,12 +214,12 @@ final class LocalObserver {
     }
 
     private static ObjectState configuration(
-            EnsembleId id, Optional<AppliedConfiguration> applied, ServerConfiguration wanted, int replicas) {
+            EnsembleId id, Optional<AppliedConfiguration> applied, ServerConfiguration target, int replicas) {
         if (applied.isEmpty()) {
             return new ObjectState("Configuration", id.name(), State.MISSING, List.of(), "");
         }
         List<String> differences =
-                new ArrayList<>(wanted.differences(applied.get().target()));
+                new ArrayList<>(target.differences(applied.get().target()));
         if (applied.get().replicas() < replicas) {
             differences.add("replicas");
         }
@@ -229,7 +227,7 @@ final class LocalObserver {
                 "Configuration", id.name(), differences.isEmpty() ? State.CURRENT : State.OUTDATED, differences, "");
     }
 
-    /** The disruptions that a PodDisruptionBudget with this maxUnavailable would allow. */
+    /** Emulates a PDB with the spec's maxUnavailable. */
     private static Budget budget(Desired desired, Set<Integer> covered, List<Member> members) {
         long ready = members.stream()
                 .filter(member -> covered.contains(member.id()) && member.serves())

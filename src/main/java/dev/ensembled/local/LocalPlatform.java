@@ -40,12 +40,12 @@ import java.util.function.Consumer;
 import org.jboss.logging.Logger;
 
 /**
- * Ensembles as real server processes on loopback, in one state directory: their configuration, data and logs are in
- * {@code DIR/servers/NAMESPACE/NAME/ID}, their ports in {@code DIR/ports.json}. Server processes continue to run when the
- * daemon ends, and the next daemon takes them over. Image, pod template, storage and placement have no effect: the data of a
- * server that leaves the ensemble stays, even if the spec asks for its deletion.
+ * Runs ensembles as real ZooKeeper processes on loopback, out of one state directory. Configuration, data and logs are
+ * in {@code DIR/servers/NAMESPACE/NAME/ID}, and the ports in {@code DIR/ports.json}. The servers outlive the daemon,
+ * and the next daemon adopts them. Image, pod template, storage and placement settings have no effect. In particular,
+ * the data of a removed server is kept even if the spec asks for its deletion.
  *
- * <p>Opening a directory takes its lock. {@link #resume()} begins to act.
+ * <p>Opening a directory locks it. No server is started until {@link #resume()} is called.
  */
 public final class LocalPlatform implements Platform, DryRun, AutoCloseable {
     private static final Logger LOG = Logger.getLogger(LocalPlatform.class);
@@ -56,7 +56,7 @@ public final class LocalPlatform implements Platform, DryRun, AutoCloseable {
     private final PortAllocation ports;
     private final Supervisor supervisor;
     private final EnsembleData data;
-    private final WantedConfiguration wanted;
+    private final DesiredConfiguration configurations;
     private final LocalSteps steps;
     private final LocalObserver observer;
 
@@ -64,8 +64,8 @@ public final class LocalPlatform implements Platform, DryRun, AutoCloseable {
      * Opens the platform in a directory.
      *
      * @param dir the state directory
-     * @param processExited called when a server process has ended unexpectedly, or was started again
-     * @throws IllegalStateException if another daemon uses the directory, or the servers of a copy of it run
+     * @param processExited called when a server process exits unexpectedly or is restarted
+     * @throws IllegalStateException if another daemon uses the directory, or servers are running from a copy of it
      * @throws IOException if the directory cannot be used
      */
     public static LocalPlatform open(Path dir, ServerProbe probe, Clock clock, Consumer<EnsembleId> processExited)
@@ -93,15 +93,15 @@ public final class LocalPlatform implements Platform, DryRun, AutoCloseable {
         this.data = new LocalData(directories, applied, ports, command);
         LocalSecrets secrets = new LocalSecrets(dir);
         ServerCertificates certificates = new ServerCertificates(secrets, clock);
-        this.wanted = new WantedConfiguration(secrets, certificates, new UserSecrets(secrets));
-        this.steps = new LocalSteps(directories, applied, ports, supervisor, wanted);
+        this.configurations = new DesiredConfiguration(secrets, certificates, new UserSecrets(secrets));
+        this.steps = new LocalSteps(directories, applied, ports, supervisor, configurations);
         this.observer = new LocalObserver(supervisor, probe, certificates, clock);
     }
 
     /**
-     * Adopts the servers that run, and starts the servers that should run but do not.
+     * Adopts the running servers, and starts the missing ones.
      *
-     * <p>A file that cannot be read affects only its own ensemble, and is reported at each observation of that ensemble.
+     * <p>An unreadable file affects only its own ensemble, and is reported each time that ensemble is observed.
      */
     public void resume() throws IOException {
         for (EnsembleId id : directories.ensembles()) {
@@ -118,26 +118,26 @@ public final class LocalPlatform implements Platform, DryRun, AutoCloseable {
     }
 
     private void resume(EnsembleId id) throws IOException {
-        Optional<AppliedConfiguration> last = applied.includingEnded(id);
+        Optional<AppliedConfiguration> last = applied.includingRemoved(id);
         if (last.isEmpty()) {
             return;
         }
         ServerConfiguration target = last.get().target();
         int replicas = last.get().replicas();
-        SortedMap<Integer, Ports> given =
+        SortedMap<Integer, Ports> assigned =
                 ports.assign(id, LocalSteps.upTo(replicas), true).headMap(replicas + 1);
-        supervisor.adopt(id, Optional.of(target), given);
+        supervisor.adopt(id, Optional.of(target), assigned);
         if (last.get().ended()) {
             supervisor.end(id);
         } else {
-            supervisor.keep(id, target, given);
+            supervisor.keep(id, target, assigned);
         }
     }
 
     /**
-     * Checks that no other daemon uses a directory, so that the conflict is reported before anything is started.
+     * Checks that no other daemon uses a directory, so that a conflict is reported before anything is started.
      *
-     * @throws IllegalStateException if another daemon uses the directory, or the servers of a copy of it run
+     * @throws IllegalStateException if another daemon uses the directory, or servers are running from a copy of it
      */
     public static void requireFree(Path dir) throws IOException {
         DirectoryLock lock = DirectoryLock.take(dir);
@@ -173,14 +173,14 @@ public final class LocalPlatform implements Platform, DryRun, AutoCloseable {
     @Override
     public Revision wantedRevision(Desired desired) {
         try {
-            ServerConfiguration last = wanted.last(desired, superPassword(desired));
+            ServerConfiguration last = configurations.last(desired, superPassword(desired));
             return new Revision(last.revision(), last.aspects());
         } catch (IOException e) {
             throw new RetryLaterException("cannot read the state directory: " + e.getMessage(), e);
         }
     }
 
-    /** Only the budget of the spec applies here, and the rollout itself observes it. */
+    /** Always succeeds: the only disruption budget in local mode is the spec's, which the rollout already respects. */
     @Override
     public Outcome evict(EnsembleId ensemble, Instance instance) {
         return new Outcome.Applied();
@@ -192,7 +192,7 @@ public final class LocalPlatform implements Platform, DryRun, AutoCloseable {
         return observer.observe(
                 desired,
                 last,
-                members -> wanted.now(desired, superPassword, last, members),
+                members -> configurations.now(desired, superPassword, last, members),
                 directories.withData(desired.id()),
                 status);
     }
@@ -202,7 +202,7 @@ public final class LocalPlatform implements Platform, DryRun, AutoCloseable {
                 .password(desired.spec().credentials().rotation());
     }
 
-    /** The passwords of the super user that a server of the ensemble may accept, the newest first. */
+    /** The super user passwords that the ensemble's servers may accept, newest first. */
     public List<String> superPasswords(EnsembleId id) {
         try {
             return steps.superUser(id).passwords();
@@ -236,7 +236,7 @@ public final class LocalPlatform implements Platform, DryRun, AutoCloseable {
         return services;
     }
 
-    /** Ends the servers of one ensemble permanently: only another apply starts them again. The data stays. */
+    /** Stops the servers of one ensemble until a configuration is applied again. The data is kept. */
     public void end(EnsembleId id) throws IOException {
         Optional<AppliedConfiguration> last = applied.of(id);
         if (last.isPresent()) {
@@ -246,13 +246,13 @@ public final class LocalPlatform implements Platform, DryRun, AutoCloseable {
         supervisor.end(id);
     }
 
-    /** Ends all servers until the directory is opened again; for a daemon that has to end its servers when it exits. */
+    /** Stops all servers until the directory is opened again. Used by a daemon whose servers must not outlive it. */
     public void endAll() throws IOException {
         supervisor.close();
         supervisor.endAll();
     }
 
-    /** Releases the directory. The servers continue to run, and the next daemon takes them over. */
+    /** Unlocks the directory. The servers keep running, and the next daemon adopts them. */
     @Override
     public void close() throws IOException {
         supervisor.close();

@@ -18,29 +18,30 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Secrets as directories, as a pod has them: a file for each key. Those that a person writes are {@code DIR/secrets/NAMESPACE/NAME}. Those that
- * ensembled writes are {@code DIR/stores/NAMESPACE/NAME}, where servers read them, and {@code NAME.json}, which is written last: without it, or
- * with a former one, they are written again.
+ * Stores Secrets as directories with one file per key, as they are mounted in a pod. The user's Secrets are in {@code
+ * DIR/secrets/NAMESPACE/NAME}. Generated Secrets are in {@code DIR/stores/NAMESPACE/NAME}, where the servers read them.
+ * Each has a record, {@code NAME.json}, that is written last: if the record is missing or stale, the Secret is written
+ * again.
  *
  * @param dir the state directory
  */
 record LocalSecrets(Path dir) implements SecretStore {
-    /** What Kubernetes accepts as a key, without hidden files. */
+    /** Matches valid Kubernetes Secret keys, except hidden files. */
     private static final Pattern KEY = Pattern.compile("[-_a-zA-Z0-9][-._a-zA-Z0-9]*");
 
     @Override
     public Optional<Secret> get(String namespace, String name) {
         try {
-            Optional<Secret> own = Files.isDirectory(written(namespace, name))
+            Optional<Secret> generated = Files.isDirectory(generatedDirectory(namespace, name))
                     ? record(namespace, name).read(Secret.class)
                     : Optional.empty();
-            return own.isPresent() ? own : read(given(namespace, name));
+            return generated.isPresent() ? generated : read(userDirectory(namespace, name));
         } catch (IOException e) {
             throw new RetryLaterException("cannot read " + title(namespace, name) + ": " + e, e);
         }
     }
 
-    /** Ignores files that could not be keys, such as those of an editor. */
+    /** Ignores files whose names are not valid keys, such as an editor's temporary files. */
     private static Optional<Secret> read(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return Optional.empty();
@@ -61,23 +62,23 @@ record LocalSecrets(Path dir) implements SecretStore {
                 .build());
     }
 
-    /** Nothing is remembered: a file is read again each time. */
+    /** Does nothing, because the files are never cached. */
     @Override
     public void forget(String namespace, String name) {}
 
-    /** Servers notice each file that is replaced, and read it at once. */
+    /** Running servers detect each replaced file and reload it immediately. */
     @Override
-    public Outcome write(Secret wanted, Optional<Secret> before) {
-        String namespace = wanted.getMetadata().getNamespace();
-        String name = wanted.getMetadata().getName();
-        Path directory = written(namespace, name);
+    public Outcome write(Secret secret, Optional<Secret> before) {
+        String namespace = secret.getMetadata().getNamespace();
+        String name = secret.getMetadata().getName();
+        Path directory = generatedDirectory(namespace, name);
         try {
             Files.createDirectories(directory);
-            for (Map.Entry<String, String> entry : wanted.getData().entrySet()) {
+            for (Map.Entry<String, String> entry : secret.getData().entrySet()) {
                 DurableFile.replaceSecret(
                         directory.resolve(entry.getKey()), Base64.getDecoder().decode(entry.getValue()));
             }
-            record(namespace, name).writeSecret(wanted);
+            record(namespace, name).writeSecret(secret);
             return new Outcome.Applied();
         } catch (IOException e) {
             throw new RetryLaterException("cannot write " + directory + ": " + e, e);
@@ -87,7 +88,7 @@ record LocalSecrets(Path dir) implements SecretStore {
     @Override
     public String title(String namespace, String name) {
         Path record = record(namespace, name).path();
-        return (Files.exists(record) ? record : given(namespace, name)).toString();
+        return (Files.exists(record) ? record : userDirectory(namespace, name)).toString();
     }
 
     @Override
@@ -95,16 +96,17 @@ record LocalSecrets(Path dir) implements SecretStore {
         return "as docs/tls.md shows";
     }
 
-    private Path given(String namespace, String name) {
+    private Path userDirectory(String namespace, String name) {
         return dir.resolve("secrets").resolve(namespace).resolve(name);
     }
 
-    /** Returns where servers find a Secret that ensembled wrote. */
-    Path written(String namespace, String name) {
+    /** Returns the directory from which the servers read a generated Secret. */
+    Path generatedDirectory(String namespace, String name) {
         return dir.resolve("stores").resolve(namespace).resolve(name);
     }
 
     private JsonFile record(String namespace, String name) {
-        return new JsonFile(written(namespace, name).resolveSibling(name + ".json"), "Delete it; it is written again");
+        return new JsonFile(
+                generatedDirectory(namespace, name).resolveSibling(name + ".json"), "Delete it; it is written again");
     }
 }

@@ -35,7 +35,7 @@ import java.util.SortedMap;
 import java.util.stream.IntStream;
 import org.jboss.logging.Logger;
 
-/** Takes the steps of the rollout through the supervisor and through files. Thread-safe for different ensembles. */
+/** Executes rollout steps through the supervisor and the state directory. Thread-safe for different ensembles. */
 final class LocalSteps {
     private static final Logger LOG = Logger.getLogger(LocalSteps.class);
 
@@ -43,10 +43,10 @@ final class LocalSteps {
     private final AppliedConfigurations applied;
     private final PortAllocation ports;
     private final Supervisor supervisor;
-    private final WantedConfiguration wanted;
+    private final DesiredConfiguration configurations;
     private final Reconfigurer reconfigurer = new Reconfigurer();
 
-    /** Observes an ensemble as it is now. */
+    /** Observes the current state of an ensemble. */
     interface Observer {
         Observed observe() throws IOException;
     }
@@ -56,12 +56,12 @@ final class LocalSteps {
             AppliedConfigurations applied,
             PortAllocation ports,
             Supervisor supervisor,
-            WantedConfiguration wanted) {
+            DesiredConfiguration configurations) {
         this.directories = directories;
         this.applied = applied;
         this.ports = ports;
         this.supervisor = supervisor;
-        this.wanted = wanted;
+        this.configurations = configurations;
     }
 
     Outcome take(Desired desired, Step.OfPlatform step, Observer observer) throws IOException {
@@ -145,8 +145,8 @@ final class LocalSteps {
     }
 
     /**
-     * The rollout never decides on these steps here: {@link LocalObserver} reports no StatefulSet, no nodes and no revision to fall
-     * back to, and its volumes always match the spec.
+     * The rollout never chooses these steps in local mode: {@link LocalObserver} reports no StatefulSet, nodes or
+     * fallback revision, and its volumes always match the spec.
      */
     private static Outcome unsupported(Step step) {
         return new Outcome.Blocked(Gate.PLATFORM, "the local platform does not support this step: " + step.describe());
@@ -158,34 +158,37 @@ final class LocalSteps {
         if (last.isPresent() && !step.releases()) {
             boolean hasSecrets = step.objects().stream().anyMatch(object -> !object.isWorkload());
             Outcome kept = keep(id, last.get().target(), step.replicas());
-            return hasSecrets ? wanted.ensureSecrets(desired, last, supervisor) : kept;
+            return hasSecrets ? configurations.ensureSecrets(desired, last, supervisor) : kept;
         }
         Optional<String> refusal = LocalSupport.refusal(desired.spec());
         Outcome allowed = refusal.isPresent()
                 ? new Outcome.Blocked(Gate.VERSION, refusal.get())
-                : wanted.ensureSecrets(desired, last, supervisor);
+                : configurations.ensureSecrets(desired, last, supervisor);
         if (!allowed.isApplied()) {
             return allowed;
         }
-        SuperPassword password = superUser(id).make(desired.spec().credentials().rotation());
+        SuperPassword password =
+                superUser(id).ensure(desired.spec().credentials().rotation());
         return keep(
                 id,
-                wanted.now(
+                configurations.now(
                         desired, Optional.of(password), last, observer.observe().members()),
                 step.replicas());
     }
 
-    /** Makes servers start from a configuration, and starts one for each replica that has none yet; ends no server. */
+    /**
+     * Sets the configuration for future starts, and starts a server for each replica that has none. Stops no server.
+     */
     private Outcome keep(EnsembleId id, ServerConfiguration target, int servers) throws IOException {
         Optional<AppliedConfiguration> last = applied.of(id);
         int before = last.map(AppliedConfiguration::replicas).orElse(0);
         int replicas = Math.max(before, servers);
-        // Until a server has been started, no peer and no client knows the ports, so they can still change.
-        boolean settled = before > 0 || !directories.withData(id).isEmpty();
-        SortedMap<Integer, Ports> given = ports.assign(id, upTo(replicas), settled);
+        // Until a server has started, no peer or client knows the ports, so they can still change.
+        boolean portsFixed = before > 0 || !directories.withData(id).isEmpty();
+        SortedMap<Integer, Ports> assigned = ports.assign(id, upTo(replicas), portsFixed);
 
         applied.put(id, new AppliedConfiguration(target, replicas, false));
-        supervisor.keep(id, target, given.headMap(replicas + 1));
+        supervisor.keep(id, target, assigned.headMap(replicas + 1));
         LogEntry.of("configuration applied")
                 .with(LogKey.ENSEMBLE, id)
                 .with(LogKey.REVISION, target.revision())
@@ -202,11 +205,11 @@ final class LocalSteps {
         HostPort adminServer = new HostPort(
                 step.server().host(),
                 ports.of(desired.id()).get(step.member()).admin(),
-                wanted.certificates().accessToAdminServers(desired));
+                configurations.certificates().accessToAdminServers(desired));
         return new SnapshotRequest().take(adminServer, superUser(desired.id()).passwords());
     }
 
-    /** A server takes over only the data of the server with its own id, in the ensemble that the user has named. */
+    /** A server may only take over data that a server with the same id wrote, in the ensemble that the user named. */
     private Outcome permitRestored(Desired desired, MemberStep.PermitStart step) throws IOException {
         EnsembleId id = desired.id();
         String source = desired.requests().restoredFrom().orElseThrow();
@@ -221,9 +224,9 @@ final class LocalSteps {
     }
 
     private Outcome permit(EnsembleId id, MemberStep.PermitStart step) throws IOException {
-        Membership begins =
+        Membership initial =
                 step.permit() == StartPermit.JOIN ? step.membership().with(step.member(), false) : step.membership();
-        List<String> lines = MembershipText.lines(begins, ports.endpoints(id, begins));
+        List<String> lines = MembershipText.lines(initial, ports.endpoints(id, initial));
         boolean permitted = supervisor.permit(id, step.member(), step.instance().uid(), step.permit(), lines);
         if (!permitted) {
             return stale(step.instance());
@@ -236,7 +239,10 @@ final class LocalSteps {
         return new Outcome.Applied();
     }
 
-    /** The servers are ended before the number is recorded: after a kill in between, the next daemon scales down again. */
+    /**
+     * Stops the servers before it records the new count. If the daemon is killed in between, the next one scales down
+     * again.
+     */
     private Outcome scaleDown(EnsembleId id, int replicas) throws IOException {
         Optional<AppliedConfiguration> last = applied.of(id);
         if (last.isEmpty()) {
@@ -251,16 +257,16 @@ final class LocalSteps {
         return new Outcome.Applied();
     }
 
-    /** A server that may be serving is ended only if the budget allows it, as with the Eviction API. */
+    /** Like the Eviction API, restarts a serving member only if the disruption budget allows it. */
     private Outcome restart(EnsembleId id, int member, Instance instance, Observer observer) throws IOException {
         Observed now = observer.observe();
         boolean serves = now.members().stream().anyMatch(other -> other.id() == member && other.serves());
-        Optional<Budget> full = now.budgets().stream()
+        Optional<Budget> exhausted = now.budgets().stream()
                 .filter(budget -> serves && budget.disruptionsAllowed() < 1)
                 .findFirst();
-        if (full.isPresent()) {
+        if (exhausted.isPresent()) {
             return new Outcome.Blocked(
-                    Gate.BUDGET, "disruption budget " + full.get().name() + " allows no disruption");
+                    Gate.BUDGET, "disruption budget " + exhausted.get().name() + " allows no disruption");
         }
         return startNewProcess(id, member, instance);
     }

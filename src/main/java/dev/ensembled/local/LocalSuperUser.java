@@ -10,8 +10,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The super user of one ensemble, stored in {@code super.json}, which only the daemon's user can read. Its password is made
- * once, and again when the spec asks for a rotation. Only ensembled uses it, and it is never logged.
+ * The super user of one ensemble, stored in {@code super.json}, which only the daemon's user can read. The password is
+ * generated once, and again when the spec requests a rotation. Only ensembled uses it, and it is never logged.
  */
 record LocalSuperUser(JsonFile file) {
     /**
@@ -43,23 +43,23 @@ record LocalSuperUser(JsonFile file) {
         }
     }
 
-    /** The password that servers are given; empty until the password of this rotation has been made. */
+    /** The password to configure on the servers; empty until it has been generated for this rotation. */
     Optional<SuperPassword> password(int rotation) throws IOException {
         return read().filter(found -> found.rotation() >= rotation).map(SuperCredentials::password);
     }
 
-    /** Makes the password of a rotation, unless there is one of this or a later rotation, and returns it. */
-    SuperPassword make(int rotation) throws IOException {
+    /** Returns the password, after generating it unless one exists for this rotation or a later one. */
+    SuperPassword ensure(int rotation) throws IOException {
         Optional<SuperCredentials> found = read();
-        SuperCredentials made =
+        SuperCredentials credentials =
                 found.map(existing -> existing.rotatedTo(rotation)).orElseGet(() -> SuperCredentials.create(rotation));
-        if (!found.equals(Optional.of(made))) {
-            file.writeSecret(Content.of(made));
+        if (!found.equals(Optional.of(credentials))) {
+            file.writeSecret(Content.of(credentials));
         }
-        return made.password();
+        return credentials.password();
     }
 
-    /** The passwords that a server may accept, the newest first. */
+    /** The passwords that a server may accept, newest first. */
     List<String> passwords() throws IOException {
         return read().map(SuperCredentials::passwords).orElse(List.of());
     }

@@ -14,33 +14,38 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Refuses, with a reason, what a spec may contain but servers that share this machine cannot do: these servers would not
- * start, or would run without the feature and not report it.
+ * Rejects valid specs that cannot work when all servers share one machine. Such servers would either fail to start, or
+ * silently run without the requested feature.
  */
 final class LocalSupport {
-    private static final String CLUSTER = ": remove it, or use a cluster";
+    private static final String REMEDY = ": remove it, or use a cluster";
     private static final List<String> CLASS_KEYS =
             List.of("serverCnxnFactory", "metricsProvider.className", "audit.impl.class", "watchManagerName");
     private static final Pattern PROPERTY = Pattern.compile("-Dzookeeper\\.([^=]+)=(.*)");
-    private static final Pattern ONE_PORT = Pattern.compile(
+    private static final Pattern FIXED_PORT_OPTION = Pattern.compile(
             "-Dcom\\.sun\\.management\\.(jmxremote|snmp).*\\.port=[1-9].*|-agentlib:jdwp=.*|-javaagent:[^=]+=.*:?[0-9]{4,5}.*");
     /** Options that name a file without which the JVM does not start. */
-    private static final Pattern READ = Pattern.compile(
+    private static final Pattern INPUT_FILE_OPTION = Pattern.compile(
             "(?:-javaagent:|-agentpath:|-Djava\\.security\\.auth\\.login\\.config=|-XX:Flags=)([^=:,]+).*");
-    /** Options that name a file that the JVM writes, in a directory that must exist. */
-    private static final Pattern WRITTEN = Pattern.compile(
+    /** Options that name an output file of the JVM, whose directory must exist. */
+    private static final Pattern OUTPUT_FILE_OPTION = Pattern.compile(
             "(?:-Xlog.*:file=|-Xlog[^/]*:|-Xloggc:|-XX:HeapDumpPath=|-XX:ErrorFile=|-XX:LogFile=)(/[^:,]+).*");
 
     private LocalSupport() {}
 
     /** The reason why the servers of a spec cannot run on this machine; empty if they can. */
     static Optional<String> refusal(EnsembleSpec spec) {
-        return Stream.of(version(spec), plainPort(spec), ports(spec), classes(spec), files(spec))
+        return Stream.of(
+                        checkVersion(spec),
+                        checkPlaintextPort(spec),
+                        checkPorts(spec),
+                        checkClasses(spec),
+                        checkFiles(spec))
                 .flatMap(Optional::stream)
                 .findFirst();
     }
 
-    private static Optional<String> version(EnsembleSpec spec) {
+    private static Optional<String> checkVersion(EnsembleSpec spec) {
         List<String> versions = ServerClassPath.versions();
         return versions.contains(spec.version())
                 ? Optional.empty()
@@ -49,29 +54,29 @@ final class LocalSupport {
                         + ", or use a cluster");
     }
 
-    /** Clients are on this machine, and so is the port without TLS. */
-    private static Optional<String> plainPort(EnsembleSpec spec) {
+    /** Local mode cannot close the plaintext port, which is reachable only from this machine anyway. */
+    private static Optional<String> checkPlaintextPort(EnsembleSpec spec) {
         return spec.tls().requiredForClients()
                 ? Optional.of(
                         "spec.tls.client.required: the local platform cannot close the port without TLS, which only"
-                                + " this machine reaches" + CLUSTER)
+                                + " this machine reaches" + REMEDY)
                 : Optional.empty();
     }
 
-    private static Optional<String> ports(EnsembleSpec spec) {
+    private static Optional<String> checkPorts(EnsembleSpec spec) {
         if (spec.config().containsKey("observerMasterPort")) {
             return Optional.of(
                     "config.observerMasterPort: all servers run on this machine, and only one of them can listen"
-                            + " on the port" + CLUSTER);
+                            + " on the port" + REMEDY);
         }
         return options(spec)
-                .filter(option -> ONE_PORT.matcher(option).matches())
+                .filter(option -> FIXED_PORT_OPTION.matcher(option).matches())
                 .findFirst()
                 .map(option -> "jvm.options " + option
-                        + ": all servers run on this machine, and only one of them can listen on the port" + CLUSTER);
+                        + ": all servers run on this machine, and only one of them can listen on the port" + REMEDY);
     }
 
-    private static Optional<String> classes(EnsembleSpec spec) {
+    private static Optional<String> checkClasses(EnsembleSpec spec) {
         Map<String, String> settings = new LinkedHashMap<>(spec.config());
         options(spec)
                 .map(PROPERTY::matcher)
@@ -83,23 +88,23 @@ final class LocalSupport {
                 .filter(entry -> !ServerClassPath.has(entry.getValue()))
                 .findFirst()
                 .map(entry -> "config." + entry.getKey() + ": class " + entry.getValue()
-                        + " is not available on the local platform" + CLUSTER);
+                        + " is not available on the local platform" + REMEDY);
     }
 
-    private static Optional<String> files(EnsembleSpec spec) {
+    private static Optional<String> checkFiles(EnsembleSpec spec) {
         return options(spec)
                 .filter(option -> missing(option).isPresent())
                 .findFirst()
                 .map(option -> "jvm.options " + option + ": " + missing(option).get()
-                        + " does not exist or is not accessible on this machine" + CLUSTER);
+                        + " does not exist or is not accessible on this machine" + REMEDY);
     }
 
     private static Optional<Path> missing(String option) {
-        Matcher read = READ.matcher(option);
+        Matcher read = INPUT_FILE_OPTION.matcher(option);
         if (read.matches()) {
             return Optional.of(Path.of(read.group(1))).filter(file -> !Files.isReadable(file));
         }
-        Matcher written = WRITTEN.matcher(option);
+        Matcher written = OUTPUT_FILE_OPTION.matcher(option);
         return written.matches()
                 ? Optional.ofNullable(Path.of(written.group(1)).getParent()).filter(dir -> !Files.isWritable(dir))
                 : Optional.empty();

@@ -27,9 +27,9 @@ import java.util.function.IntFunction;
 import org.jboss.logging.Logger;
 
 /**
- * The ports of each server, stored in {@code ports.json}. They are permanent, because clients and peers find a server by
- * them. They are below 32768, where Linux begins to assign ports to outgoing connections, and start at an offset that
- * depends on the directory, so that two daemons on one machine rarely try the same ports. Thread-safe.
+ * Assigns ports to servers, and stores them in {@code ports.json}. Assignments are permanent, because clients and peers
+ * find a server by its ports. All ports are below 32768, where Linux's ephemeral range begins. The search starts at an
+ * offset derived from the directory, so that two daemons on one machine rarely try the same ports. Thread-safe.
  */
 final class PortAllocation {
     private static final Logger LOG = Logger.getLogger(PortAllocation.class);
@@ -39,10 +39,10 @@ final class PortAllocation {
     private final JsonFile file;
     private final int start;
     private final SortedMap<String, SortedMap<Integer, Ports>> byEnsemble;
-    /** Ensembles that have data and whose ports are lost. */
+    /** Ensembles that have data, but whose port assignments could not be recovered. */
     private final Set<EnsembleId> lost = new HashSet<>();
-    /** Ports of servers that are no members. */
-    private final Set<Ports> lent = new HashSet<>();
+    /** Ports reserved for temporary servers that are not members. */
+    private final Set<Ports> reserved = new HashSet<>();
 
     /** The content of the file. */
     record Content(SortedMap<String, SortedMap<Integer, Ports>> ensembles) {
@@ -58,9 +58,9 @@ final class PortAllocation {
     }
 
     /**
-     * Reads the ports of a state directory. If the file is lost or cannot be read, it is written again from the memberships that
-     * the servers keep. An ensemble whose servers keep no membership gets no ports, because other ports than before would
-     * split it.
+     * Reads the ports of a state directory. A missing or unreadable file is rebuilt from the memberships that the
+     * servers have stored. An ensemble without a stored membership gets no ports, because different ports would split
+     * it.
      */
     static PortAllocation open(Path dir, Directories directories) throws IOException {
         Optional<Content> content = Optional.empty();
@@ -81,10 +81,11 @@ final class PortAllocation {
     }
 
     /**
-     * Checks that no server of a copy of this directory runs, or of the directory of which this one is a copy. A copy has the
-     * process records and the ports of the original: its daemon would take over those servers, and its own servers would join them.
+     * Checks that no servers are running from a copy of this directory, or from its original. A copy shares the
+     * original's process records and ports, so its daemon would adopt the other servers, and its own servers would join
+     * them.
      *
-     * @throws IllegalStateException if one does
+     * @throws IllegalStateException if such servers are running
      */
     synchronized void requireNoRunningCopy() {
         Path dir = file.path().getParent();
@@ -108,16 +109,16 @@ final class PortAllocation {
             return !Files.isSameFile(other, dir)
                     && file(other).read(Content.class).stream()
                             .flatMap(content -> content.ensembles().entrySet().stream())
-                            .anyMatch(theirs -> hasPorts(theirs.getKey(), theirs.getValue()));
+                            .anyMatch(otherPorts -> hasPorts(otherPorts.getKey(), otherPorts.getValue()));
         } catch (IOException e) {
-            // It has been moved, perhaps to this place, or it belongs to another user.
+            // The directory was moved, possibly to this location, or it belongs to another user.
             return false;
         }
     }
 
-    private boolean hasPorts(String ensemble, SortedMap<Integer, Ports> theirs) {
+    private boolean hasPorts(String ensemble, SortedMap<Integer, Ports> otherPorts) {
         return byEnsemble.getOrDefault(ensemble, new TreeMap<>()).entrySet().stream()
-                .anyMatch(ours -> ours.getValue().equals(theirs.get(ours.getKey())));
+                .anyMatch(entry -> entry.getValue().equals(otherPorts.get(entry.getKey())));
     }
 
     private static JsonFile file(Path dir) {
@@ -139,7 +140,7 @@ final class PortAllocation {
         }
     }
 
-    /** Data that was copied from another ensemble never had ports in this one. */
+    /** Data that was copied from another ensemble does not count, because it never had ports in this one. */
     private static boolean hasOwnData(Directories directories, EnsembleId ensemble) throws IOException {
         for (int id : directories.withData(ensemble)) {
             if (new ServerDisk(directories.files(ensemble, id), ensemble, id)
@@ -151,7 +152,7 @@ final class PortAllocation {
         return false;
     }
 
-    /** The ports of an ensemble's servers, as far as the memberships that they keep beside their data contain them. */
+    /** Collects an ensemble's ports from the memberships that its servers have stored. */
     private static SortedMap<Integer, Ports> inMemberships(Directories directories, EnsembleId ensemble)
             throws IOException {
         SortedMap<Integer, Ports> ports = new TreeMap<>();
@@ -159,7 +160,7 @@ final class PortAllocation {
             Path membership = new ServerDisk(directories.files(ensemble, id), ensemble, id).membership();
             if (Files.exists(membership)) {
                 Ports.inMembership(Files.readString(membership, StandardCharsets.ISO_8859_1))
-                        .forEach((server, given) -> ports.putIfAbsent(server, given));
+                        .forEach((server, assigned) -> ports.putIfAbsent(server, assigned));
             }
         }
         return ports;
@@ -171,12 +172,12 @@ final class PortAllocation {
     }
 
     /**
-     * Assigns ports that are free now to the servers that have none.
+     * Assigns free ports to the servers that have none.
      *
-     * @param settled false if no server of the ensemble has been started yet: then ports that another process has taken
-     *     meanwhile are replaced
+     * @param portsFixed false if no server of the ensemble has started yet, in which case ports that another process
+     *     has since taken are replaced
      */
-    synchronized SortedMap<Integer, Ports> assign(EnsembleId ensemble, Collection<Integer> servers, boolean settled)
+    synchronized SortedMap<Integer, Ports> assign(EnsembleId ensemble, Collection<Integer> servers, boolean portsFixed)
             throws IOException {
         if (lost.contains(ensemble)) {
             throw new IOException(
@@ -184,15 +185,15 @@ final class PortAllocation {
                             + " could not be read, and no server of the ensemble has stored a membership. Restore the file from a backup");
         }
         SortedMap<Integer, Ports> ports = of(ensemble);
-        if (!settled) {
-            ports.values().removeIf(given -> given.portInUse().isPresent());
+        if (!portsFixed) {
+            ports.values().removeIf(assigned -> assigned.portInUse().isPresent());
         }
         for (Integer server : servers) {
-            Ports given = ports.get(server);
-            if (given == null) {
-                ports.put(server, free(ports.values()));
-            } else if (!given.isComplete()) {
-                ports.put(server, given.completedFrom(free(ports.values())));
+            Ports assigned = ports.get(server);
+            if (assigned == null) {
+                ports.put(server, findFree(ports.values()));
+            } else if (!assigned.isComplete()) {
+                ports.put(server, assigned.completedFrom(findFree(ports.values())));
             }
         }
         if (!ports.equals(of(ensemble))) {
@@ -204,30 +205,30 @@ final class PortAllocation {
 
     /** The endpoints of the members of an ensemble. */
     IntFunction<Endpoint> endpoints(EnsembleId ensemble, Membership members) throws IOException {
-        SortedMap<Integer, Ports> given = assign(ensemble, members.ids(), true);
-        return member -> given.get(member).endpoint();
+        SortedMap<Integer, Ports> assigned = assign(ensemble, members.ids(), true);
+        return member -> assigned.get(member).endpoint();
     }
 
-    /** Returns free ports for a server that is no member; nobody else gets them until they are taken back. */
-    synchronized Ports lend() {
-        Ports ports = free(List.of());
-        lent.add(ports);
+    /** Reserves free ports for a temporary server, until they are released. */
+    synchronized Ports reserve() {
+        Ports ports = findFree(List.of());
+        reserved.add(ports);
         return ports;
     }
 
-    synchronized void takeBack(Ports ports) {
-        lent.remove(ports);
+    synchronized void release(Ports ports) {
+        reserved.remove(ports);
     }
 
-    /** Ports that are free now and assigned to no server. */
-    Ports free(Collection<Ports> alsoGiven) {
-        Set<Integer> given = new HashSet<>();
-        alsoGiven.forEach(ports -> given.addAll(ports.all()));
-        lent.forEach(ports -> given.addAll(ports.all()));
-        byEnsemble.values().forEach(servers -> servers.values().forEach(ports -> given.addAll(ports.all())));
+    /** Finds ports that are neither in use nor assigned to a server. */
+    Ports findFree(Collection<Ports> alsoAssigned) {
+        Set<Integer> assigned = new HashSet<>();
+        alsoAssigned.forEach(ports -> assigned.addAll(ports.all()));
+        reserved.forEach(ports -> assigned.addAll(ports.all()));
+        byEnsemble.values().forEach(servers -> servers.values().forEach(ports -> assigned.addAll(ports.all())));
         for (int range = 0; range < PORT_RANGES; range++) {
             Ports candidate = Ports.from(LOWEST + (start + range) % PORT_RANGES * Ports.PER_SERVER);
-            if (candidate.all().stream().noneMatch(given::contains)
+            if (candidate.all().stream().noneMatch(assigned::contains)
                     && candidate.portInUse().isEmpty()) {
                 return candidate;
             }

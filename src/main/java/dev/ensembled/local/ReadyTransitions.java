@@ -10,10 +10,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The time at which each server last became ready or not ready. A serving server reports the time itself; for a server that
- * stopped serving, it is the time of the first observation that found it so. A process that is started again after a crash
- * does not begin a new time, as a container that is started again does not change the time of its pod. The successor of a process that
- * hung does, as a new pod would. Thread-safe.
+ * Tracks when each server last became ready or not ready. A serving server reports the time itself. For a server that
+ * stopped serving, the time is that of the first observation that noticed it. A restart after a crash keeps the time,
+ * like a container restart within a pod. Replacing a hung process resets it, like a new pod. Thread-safe.
  */
 final class ReadyTransitions {
     private final Map<String, Instant> notReadySince = new ConcurrentHashMap<>();
@@ -28,9 +27,9 @@ final class ReadyTransitions {
     Instant of(String slot, ProcessRecord process, Server server, Instant now) {
         String instance = slot + "/" + process.uid();
         String revision = slot + "/" + process.revision();
-        served.removeIf(other -> isOther(other, slot, instance));
-        notReadySince.keySet().removeIf(other -> isOther(other, slot, revision));
-        if (hung.removeIf(other -> isOther(other, slot, instance))) {
+        served.removeIf(other -> isStale(other, slot, instance));
+        notReadySince.keySet().removeIf(other -> isStale(other, slot, revision));
+        if (hung.removeIf(other -> isStale(other, slot, instance))) {
             notReadySince.remove(revision);
         }
         if (server.timedOut() && served.contains(instance)) {
@@ -45,7 +44,7 @@ final class ReadyTransitions {
         return notReadySince.computeIfAbsent(revision, first -> served.contains(instance) ? now : process.created());
     }
 
-    /** Learns from the status whether a process has served, which only an earlier daemon may have seen. */
+    /** Recovers from the status whether a process has served, since only an earlier daemon may have observed that. */
     void recall(String slot, ProcessRecord process, MemberStatus reported) {
         boolean hasServed = Boolean.TRUE.equals(reported.ready()) || MemberStatus.HUNG.equals(reported.role());
         if (hasServed
@@ -55,12 +54,12 @@ final class ReadyTransitions {
         }
     }
 
-    /** Whether this process was seen to serve. */
+    /** Whether this process has been observed serving. */
     boolean hasServed(String slot, ProcessRecord process) {
         return served.contains(slot + "/" + process.uid());
     }
 
-    private static boolean isOther(String key, String slot, String current) {
+    private static boolean isStale(String key, String slot, String current) {
         return key.startsWith(slot + "/") && !key.equals(current);
     }
 }

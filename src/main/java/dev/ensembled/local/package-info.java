@@ -1,5 +1,5 @@
 /**
- * The local platform: real ZooKeeper servers as child processes on loopback, with store, data and logs in one directory.
- * The entry is {@link dev.ensembled.local.LocalPlatform}.
+ * The local platform: real ZooKeeper servers as child processes on loopback, with store, data and logs in one
+ * directory. Start at {@link dev.ensembled.local.LocalPlatform}.
  */
 package dev.ensembled.local;

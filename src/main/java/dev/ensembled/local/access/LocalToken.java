@@ -10,8 +10,8 @@ import java.security.SecureRandom;
 import java.util.Base64;
 
 /**
- * A token in a file that only the user of the daemon can read: other users of the machine reach the loopback address too.
- * Thread-safe.
+ * The API token of local mode, in a file that only the daemon's user can read. A token is needed because other users of
+ * the machine can also reach the loopback address. Thread-safe.
  */
 public final class LocalToken {
     private static final String NAME = "token";
@@ -23,7 +23,7 @@ public final class LocalToken {
         this.token = token;
     }
 
-    /** Replaces the token of a state directory by a new one. */
+    /** Generates a new token for a state directory, replacing any previous one. */
     public static LocalToken create(Path dir) throws IOException {
         byte[] random = new byte[BYTES];
         new SecureRandom().nextBytes(random);
@@ -43,8 +43,8 @@ public final class LocalToken {
         return Files.readString(of(dir), StandardCharsets.US_ASCII).strip();
     }
 
-    /** Whether a client has given the token. */
-    public boolean has(String given) {
-        return MessageDigest.isEqual(token, given.getBytes(StandardCharsets.UTF_8));
+    /** Whether the token that a client presented is correct. */
+    public boolean has(String presented) {
+        return MessageDigest.isEqual(token, presented.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -14,8 +14,9 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * The local daemons of one user, which commands find from any directory: a file for each of them, that only the user can read.
- * A daemon counts only while it holds the lock of its state directory, so the file of one that was killed does no harm.
+ * A registry of one user's local daemons, so that commands find them from any directory. Each daemon has a file that
+ * only the user can read. An entry counts only while its state directory is locked, so the file of a killed daemon is
+ * harmless.
  */
 public record UserDaemons(Path registry) {
     private static final String REMEDY = "The next \"ensembled local\" in its directory replaces it";
@@ -28,7 +29,7 @@ public record UserDaemons(Path registry) {
      */
     public record Entry(Path dir, String repository) {}
 
-    /** Those of the user who runs this process, in the directory for the state of programs (XDG base directories). */
+    /** The registry of the current user, under the XDG state directory. */
     public static UserDaemons ofThisUser() {
         Path state = Optional.ofNullable(System.getenv("XDG_STATE_HOME"))
                 .map(Path::of)
@@ -57,11 +58,11 @@ public record UserDaemons(Path registry) {
         try {
             Files.deleteIfExists(file(dir));
         } catch (IOException e) {
-            // It no longer holds the lock of its directory, so nobody finds it
+            // Harmless: the entry is ignored once its directory is unlocked
         }
     }
 
-    /** Returns the daemons that run now, ordered by their state directories. */
+    /** Returns the running daemons, ordered by state directory. */
     public List<Entry> running() {
         try {
             return files().stream()
@@ -70,7 +71,7 @@ public record UserDaemons(Path registry) {
                     .sorted((one, other) -> one.dir().compareTo(other.dir()))
                     .toList();
         } catch (IOException e) {
-            return List.of(); // nobody needs them to name a directory or a cluster
+            return List.of(); // the user can still name a directory or a cluster explicitly
         }
     }
 

@@ -1,2 +1,2 @@
-/** Access to the API on a laptop, by a token file. */
+/** How commands find a local daemon and authenticate to its API. */
 package dev.ensembled.local.access;

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Prevents two daemons from using one state directory. The system releases the lock however the process ends. */
+/** Prevents two daemons from using one state directory. The OS releases the lock even if the process is killed. */
 public final class DirectoryLock implements AutoCloseable {
     private final FileChannel channel;
 
@@ -25,7 +25,7 @@ public final class DirectoryLock implements AutoCloseable {
         Files.createDirectories(dir);
         FileChannel channel =
                 FileChannel.open(dir.resolve("daemon.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        if (!locked(channel)) {
+        if (!tryLock(channel)) {
             channel.close();
             throw new IllegalStateException(
                     "another ensembled process uses " + dir + ": stop it, or choose another directory with --dir");
@@ -33,7 +33,7 @@ public final class DirectoryLock implements AutoCloseable {
         return new DirectoryLock(channel);
     }
 
-    /** Whether a daemon uses the directory. Takes the lock as a reader for a moment; creates nothing. */
+    /** Whether a daemon uses the directory. Briefly takes a shared lock, and creates no files. */
     public static boolean isHeld(Path dir) {
         Path file = dir.resolve("daemon.lock");
         if (!Files.isRegularFile(file)) {
@@ -47,7 +47,7 @@ public final class DirectoryLock implements AutoCloseable {
         }
     }
 
-    private static boolean locked(FileChannel channel) throws IOException {
+    private static boolean tryLock(FileChannel channel) throws IOException {
         try {
             FileLock lock = channel.tryLock();
             return lock != null;

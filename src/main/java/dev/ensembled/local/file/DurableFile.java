@@ -13,35 +13,34 @@ public final class DurableFile {
     private DurableFile() {}
 
     public static void replace(Path file, byte[] content) throws IOException {
-        Path next = next(file);
-        Files.deleteIfExists(next);
-        replaceBy(next, file, content);
+        Path temporary = temporary(file);
+        Files.deleteIfExists(temporary);
+        writeAndRename(temporary, file, content);
     }
 
-    /** Like {@code replace}, for content that only this user may read: at no moment can other users read the file. */
+    /** Like {@code replace}, but the file is never readable by other users. */
     public static void replaceSecret(Path file, byte[] content) throws IOException {
-        Path next = next(file);
-        Files.deleteIfExists(next);
-        Files.createFile(next, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        replaceBy(next, file, content);
+        Path temporary = temporary(file);
+        Files.deleteIfExists(temporary);
+        Files.createFile(temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        writeAndRename(temporary, file, content);
     }
 
-    /** Returns when the content of a file is on the disk. */
+    /** Flushes the content of a file to disk. */
     public static void sync(Path file) throws IOException {
         force(file, StandardOpenOption.WRITE);
     }
 
-    private static Path next(Path file) {
+    private static Path temporary(Path file) {
         return file.resolveSibling(file.getFileName() + ".next");
     }
 
-    private static void replaceBy(Path next, Path file, byte[] content) throws IOException {
-        Files.write(next, content);
-        // Without the first sync, the new file may have its name but no content after a power loss. Without the second
-        // sync,
-        // the old file may be back, although the write was reported as done.
-        force(next, StandardOpenOption.WRITE);
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    private static void writeAndRename(Path temporary, Path file, byte[] content) throws IOException {
+        Files.write(temporary, content);
+        // Without the first sync, a power loss could leave the new file empty. Without the second, the old file could
+        // reappear after the write was reported as done.
+        force(temporary, StandardOpenOption.WRITE);
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         force(file.getParent(), StandardOpenOption.READ);
     }
 

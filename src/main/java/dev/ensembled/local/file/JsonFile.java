@@ -16,10 +16,10 @@ import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 
 /**
- * A file that contains one value as JSON. It is replaced atomically, so that a reader finds the old value or the new value,
- * at any time and after any crash.
+ * A file that contains one JSON value. It is replaced atomically, so that a reader always finds either the old or the
+ * new value, even after a crash.
  *
- * @param remedy a sentence that says what a person can do when the file cannot be read
+ * @param remedy a sentence that tells the user what to do if the file is unreadable
  */
 public record JsonFile(Path path, String remedy) {
     public static final ObjectMapper JSON = JsonMapper.builder()
@@ -55,7 +55,7 @@ public record JsonFile(Path path, String remedy) {
         }
     }
 
-    /** Renames a file that cannot be read, so that a person can examine it. */
+    /** Renames an unreadable file, so that the user can inspect it. */
     public void putAside() throws IOException {
         Files.move(
                 path,
@@ -76,7 +76,7 @@ public record JsonFile(Path path, String remedy) {
         DurableFile.replace(path, JSON.writeValueAsBytes(value));
     }
 
-    /** Like {@code write}, for a value that only this user may read: at no moment can other users read the file. */
+    /** Like {@code write}, but the file is never readable by other users. */
     public void writeSecret(Object value) throws IOException {
         Files.createDirectories(path.getParent());
         DurableFile.replaceSecret(path, JSON.writeValueAsBytes(value));

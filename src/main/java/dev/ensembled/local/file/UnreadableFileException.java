@@ -3,7 +3,7 @@ package dev.ensembled.local.file;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A file exists and does not contain a valid value. It is left unchanged; the message says what to do. */
+/** Thrown when a file exists but has no valid content. The file is left unchanged, and the message says what to do. */
 public final class UnreadableFileException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -1,2 +1,2 @@
-/** Files of the state directory that survive a crash. */
+/** Crash-safe files and the lock of the state directory. */
 package dev.ensembled.local.file;

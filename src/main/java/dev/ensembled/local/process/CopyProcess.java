@@ -11,23 +11,23 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Copies the data of an ensemble with a server that is no member, in a directory beside those of the members.
+ * Copies an ensemble's data with a temporary server that is not a member, in a directory next to those of the members.
  *
  * @param files {@code DIR/servers/NAMESPACE/NAME/backup}
  */
 public record CopyProcess(ServerDirectory files) {
 
-    /** Returns where the copy of an ensemble is made. */
+    /** Returns the copy process of an ensemble, without starting it. */
     public static CopyProcess of(Directories directories, EnsembleId ensemble) {
         return new CopyProcess(new ServerDirectory(directories.of(ensemble).resolve("backup")));
     }
 
     /**
-     * Runs the script until it has ended.
+     * Runs the copy script to completion.
      *
-     * @param membership the committed one, with the server that receives the data as an observer
-     * @param source the directory of a member that does not run, if the data is taken from there and not from the leader
-     * @return the directory with the result
+     * @param membership the committed membership, plus the temporary server as an observer
+     * @param source the directory of a stopped member, to copy from there instead of from the leader
+     * @return the directory that contains the result
      */
     public Path run(
             EnsembleId ensemble,
@@ -42,7 +42,7 @@ public record CopyProcess(ServerDirectory files) {
         disk.prepareJoin(membership);
         files.configure(target, disk.membership(), ports);
         Path script = Files.writeString(files.dir().resolve("copy.sh"), CopyScript.text());
-        Path lastWords = files.dir().resolve("last-words");
+        Path terminationMessage = files.dir().resolve("last-words");
         ProcessBuilder builder =
                 command.builder(files, target, UUID.randomUUID().toString());
         List<String> learner = builder.command();
@@ -55,7 +55,7 @@ public record CopyProcess(ServerDirectory files) {
         builder.environment().put("ENSEMBLED_DATALOG", files.datalog().toString());
         builder.environment().put("ENSEMBLED_LOGS", files.logs().toString());
         builder.environment().put("ENSEMBLED_ZOO_CFG", files.zooCfg().toString());
-        builder.environment().put("ENSEMBLED_LAST_WORDS", lastWords.toString());
+        builder.environment().put("ENSEMBLED_LAST_WORDS", terminationMessage.toString());
         builder.environment().put("ENSEMBLED_CLIENT_PORT", Integer.toString(ports.client()));
         source.ifPresent(member -> {
             builder.environment().put("ENSEMBLED_SOURCE_DATA", member.data().toString());
@@ -68,16 +68,16 @@ public record CopyProcess(ServerDirectory files) {
         int code = builder.start().waitFor();
         if (code != 0) {
             throw new IOException(
-                    Files.exists(lastWords)
-                            ? Files.readString(lastWords).strip()
+                    Files.exists(terminationMessage)
+                            ? Files.readString(terminationMessage).strip()
                             : "the script that makes the backup ended with code " + code);
         }
         return files.data().resolve(CopyScript.DIRECTORY);
     }
 
-    /** Ends all processes, also those that an earlier daemon has started, and deletes the directory. */
+    /** Kills all processes of the copy, including those that an earlier daemon started, and deletes the directory. */
     public void end() throws IOException {
-        // The script may start another server before it ends itself.
+        // Loops, because the script may start another server before it is killed.
         List<ProcessHandle> running = ProcessRecord.runningBelow(files.dir()).toList();
         while (!running.isEmpty()) {
             for (ProcessHandle process : running) {

@@ -36,7 +36,7 @@ public record Directories(Path servers) {
         return ensembles;
     }
 
-    /** The ids of the servers that may have data, including servers that have left the ensemble. */
+    /** The ids of the servers that may have data, including servers that were removed from the ensemble. */
     public SortedSet<Integer> withData(EnsembleId ensemble) throws IOException {
         SortedSet<Integer> ids = new TreeSet<>();
         for (String name : names(of(ensemble))) {

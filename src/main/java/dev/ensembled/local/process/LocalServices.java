@@ -6,8 +6,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The services of the servers besides the port for clients without TLS: the AdminServer, the metrics, and the port for clients with TLS. All
- * servers are on one machine, so each has its own ports for these services, on loopback, regardless of the ports in the spec.
+ * The additional listeners of a server: the AdminServer, the metrics endpoint and the TLS client port. All servers
+ * share one machine, so each gets its own loopback ports for them, regardless of the ports in the spec.
  */
 public final class LocalServices {
     private static final String SECURE_PORT = "secureClientPort";
@@ -17,18 +17,18 @@ public final class LocalServices {
 
     private LocalServices() {}
 
-    /** The settings of one server that override settings of the spec. */
-    static SortedMap<String, String> settings(Map<String, String> wanted, Ports ports) {
+    /** The zoo.cfg settings of one server that override those of the spec. */
+    static SortedMap<String, String> settings(Map<String, String> config, Ports ports) {
         SortedMap<String, String> settings = new TreeMap<>();
-        if (hasAdmin(wanted)) {
+        if (hasAdmin(config)) {
             settings.put("admin.serverAddress", Ports.LOOPBACK);
             settings.put("admin.serverPort", Integer.toString(ports.admin()));
         }
-        if (wanted.containsKey(PROVIDER)) {
+        if (config.containsKey(PROVIDER)) {
             settings.put("metricsProvider.httpHost", Ports.LOOPBACK);
             settings.put("metricsProvider.httpPort", Integer.toString(ports.metrics()));
         }
-        if (wanted.containsKey(SECURE_PORT)) {
+        if (config.containsKey(SECURE_PORT)) {
             settings.put("secureClientPortAddress", Ports.LOOPBACK);
             settings.put(SECURE_PORT, Integer.toString(ports.secure()));
         }
@@ -36,15 +36,15 @@ public final class LocalServices {
     }
 
     /** The addresses of the services, by name. */
-    public static SortedMap<String, String> addresses(Map<String, String> wanted, Ports ports) {
+    public static SortedMap<String, String> addresses(Map<String, String> config, Ports ports) {
         SortedMap<String, String> addresses = new TreeMap<>();
-        if (hasAdmin(wanted)) {
-            addresses.put("admin", address(ports.admin(), wanted.getOrDefault("admin.commandURL", "/commands")));
+        if (hasAdmin(config)) {
+            addresses.put("admin", address(ports.admin(), config.getOrDefault("admin.commandURL", "/commands")));
         }
-        if (PROMETHEUS.equals(wanted.get(PROVIDER))) {
+        if (PROMETHEUS.equals(config.get(PROVIDER))) {
             addresses.put("metrics", address(ports.metrics(), "/metrics"));
         }
-        if (wanted.containsKey(SECURE_PORT)) {
+        if (config.containsKey(SECURE_PORT)) {
             addresses.put(ServerTls.PORT_NAME, Ports.LOOPBACK + ":" + ports.secure());
         }
         return addresses;
@@ -54,7 +54,7 @@ public final class LocalServices {
         return "http://" + Ports.LOOPBACK + ":" + port + path;
     }
 
-    private static boolean hasAdmin(Map<String, String> wanted) {
-        return "true".equals(wanted.get(ENABLED));
+    private static boolean hasAdmin(Map<String, String> config) {
+        return "true".equals(config.get(ENABLED));
     }
 }

@@ -14,11 +14,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The ports of one server on loopback.
+ * The loopback ports of one server. A port is 0 in files from versions that did not assign it.
  *
- * @param admin the port of its AdminServer, if it has one; 0 in a file of a version that assigned no such port
- * @param metrics the port of its metrics provider; 0 in the same case
- * @param secure the port for clients with TLS, if it has one; 0 in the same case
+ * @param admin the AdminServer port
+ * @param metrics the port of the metrics provider
+ * @param secure the TLS client port
  */
 public record Ports(int client, int quorum, int election, int admin, int metrics, int secure) {
     public static final String LOOPBACK = "127.0.0.1";
@@ -35,7 +35,7 @@ public record Ports(int client, int quorum, int election, int admin, int metrics
         return new Ports(first, first + 1, first + 2, first + 3, first + 4, first + 5);
     }
 
-    /** The ports of each server in a membership, by server id; those that a membership does not contain are 0. */
+    /** Parses the ports of each server in a membership, by server id. Ports that a membership does not list are 0. */
     public static Map<Integer, Ports> inMembership(String text) {
         return MEMBER.matcher(text)
                 .results()
@@ -53,7 +53,7 @@ public record Ports(int client, int quorum, int election, int admin, int metrics
         return admin != 0 && metrics != 0 && secure != 0;
     }
 
-    /** Keeps the ports that were assigned, and takes the other ports from free ones. */
+    /** Keeps the assigned ports, and fills in the missing ones from {@code free}. */
     public Ports completedFrom(Ports free) {
         return new Ports(
                 client,
@@ -76,14 +76,14 @@ public record Ports(int client, int quorum, int election, int admin, int metrics
         return new Endpoint(LOOPBACK, quorum, election, LOOPBACK, client);
     }
 
-    /** A port of these on which another process listens now; empty if all are free. */
+    /** One of these ports that is currently in use; empty if all are free. */
     public Optional<Integer> portInUse() {
-        return all().stream().filter(port -> !free(port)).findFirst();
+        return all().stream().filter(port -> !isFree(port)).findFirst();
     }
 
-    private static boolean free(int port) {
+    private static boolean isFree(int port) {
         try (ServerSocket socket = new ServerSocket()) {
-            // Connections of the previous server may linger on the port; they do not prevent listening.
+            // Lingering connections of the previous server do not prevent listening.
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(InetAddress.getByAddress(LOOPBACK_BYTES), port), 1);
             return true;

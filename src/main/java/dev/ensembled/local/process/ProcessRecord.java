@@ -12,19 +12,19 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The record of a server process, stored beside its data, by which another daemon identifies the process.
+ * Identifies a server process, so that a later daemon can find it. Stored next to the server's data.
  *
  * @param uid the UID of this instance, which is also on the command line of the process
- * @param pid the process id; null from just before the process is started until the process id is known
- * @param started the time at which the process started according to the system; null where the system does not report it
- * @param created the time at which this instance was created
+ * @param pid the process id; null in the record that is written just before the process starts
+ * @param started the start time that the OS reports for the process; null if it reports none
+ * @param created when this instance was created
  */
 public record ProcessRecord(
         String uid, Long pid, Instant started, Instant created, String revision, Map<String, String> aspects) {
 
     private static final Pattern UID = Pattern.compile(Pattern.quote(ServerCommand.marker("")) + "(\\S+)");
-    private static final Pattern PLACE =
-            Pattern.compile(Pattern.quote(ServerCommand.place(Path.of(""))) + "(/.*?) -Xmx");
+    private static final Pattern DIRECTORY =
+            Pattern.compile(Pattern.quote(ServerCommand.directoryMarker(Path.of(""))) + "(/.*?) -Xmx");
 
     public ProcessRecord {
         Objects.requireNonNull(uid, "uid");
@@ -34,8 +34,8 @@ public record ProcessRecord(
     }
 
     /**
-     * Finds, by its command line, a server that runs in a directory and has no readable record. Its revision is unknown, so
-     * it is an outdated member; it is more important to know that it runs.
+     * Searches command lines for a server that runs in a directory without a readable record. Its revision is unknown,
+     * so it counts as outdated; what matters is to know that it is running.
      */
     static Optional<ProcessRecord> foundIn(Path dir, Instant now) {
         return runningBelow(dir)
@@ -50,22 +50,22 @@ public record ProcessRecord(
                 .findFirst();
     }
 
-    /** The server processes of a directory or of its subdirectories, regardless of which process started them. */
+    /** The server processes of a directory or its subdirectories, regardless of who started them. */
     public static Stream<ProcessHandle> runningBelow(Path dir) {
         return ProcessHandle.allProcesses().filter(process -> process.info()
                 .commandLine()
-                .filter(line -> line.contains(ServerCommand.place(dir) + " ")
-                        || line.contains(ServerCommand.place(dir) + File.separator)
-                        // Started by a version that did not put the directory on the command line.
+                .filter(line -> line.contains(ServerCommand.directoryMarker(dir) + " ")
+                        || line.contains(ServerCommand.directoryMarker(dir) + File.separator)
+                        // Started by an older version, which did not put the directory on the command line.
                         || line.endsWith(" " + new ServerDirectory(dir).zooCfg()))
                 .isPresent());
     }
 
-    /** The directories in which the servers of all state directories on this machine were started. */
+    /** The directories of all servers that are running on this machine, from any state directory. */
     public static Stream<ServerDirectory> directoriesInUse() {
         return ProcessHandle.allProcesses()
                 .flatMap(process -> process.info().commandLine().stream())
-                .flatMap(line -> PLACE.matcher(line).results().limit(1))
+                .flatMap(line -> DIRECTORY.matcher(line).results().limit(1))
                 .map(place -> new ServerDirectory(Path.of(place.group(1))));
     }
 
@@ -80,7 +80,7 @@ public record ProcessRecord(
     }
 
     /** Whether no process was started for this record, and both records have the same revision. */
-    boolean isNotStartedAs(ProcessRecord other) {
+    boolean isReusableFor(ProcessRecord other) {
         return pid == null && revision.equals(other.revision);
     }
 
@@ -90,22 +90,22 @@ public record ProcessRecord(
     }
 
     /**
-     * The process, if it still runs. A process id alone does not identify a process, because the system reuses it: the
-     * process must also have started at the recorded time and have this UID on its command line. If the daemon was killed
-     * before it recorded the process id, all processes are searched for the UID.
+     * The process, if it is still running. The OS reuses process ids, so the start time and the UID on the command line
+     * must match too. If the daemon was killed before it recorded the process id, all processes are searched for the
+     * UID.
      */
     Optional<ProcessHandle> running() {
         if (pid == null) {
-            return ProcessHandle.allProcesses().filter(this::carriesUid).findFirst();
+            return ProcessHandle.allProcesses().filter(this::hasUid).findFirst();
         }
         return ProcessHandle.of(pid)
                 .filter(ProcessHandle::isAlive)
                 .filter(process ->
                         Optional.ofNullable(started).equals(process.info().startInstant()))
-                .filter(this::carriesUid);
+                .filter(this::hasUid);
     }
 
-    /** The command line of the process; empty if it does not run. */
+    /** The command line of the process; empty if it is not running. */
     public String commandLine() {
         return Optional.ofNullable(pid)
                 .flatMap(ProcessHandle::of)
@@ -113,7 +113,7 @@ public record ProcessRecord(
                 .orElse("");
     }
 
-    private boolean carriesUid(ProcessHandle process) {
+    private boolean hasUid(ProcessHandle process) {
         return process.info()
                 .commandLine()
                 .filter(line -> line.contains(ServerCommand.marker(uid) + " "))

@@ -11,17 +11,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The part of the configuration of servers that concerns TLS and the users of clients.
+ * The TLS and client authentication part of a server's configuration.
  *
- * @param settings keys of zoo.cfg
- * @param users the users as a JAAS file; empty if there are none
- * @param aspects digests of TLS and of the users, by the name of the aspect that the plan gives as the reason of a restart
+ * @param settings zoo.cfg settings
+ * @param users the content of the JAAS file; empty if there are no users
+ * @param aspects digests of the TLS setup and of the users, by the aspect name that a plan gives as the reason for a
+ *     restart
  */
 public record Security(SortedMap<String, String> settings, String users, SortedMap<String, String> aspects) {
-    /** Without TLS and without users. */
+    /** No TLS and no users. */
     static final Security NONE = new Security(new TreeMap<>(), "", new TreeMap<>());
 
-    /** The end of {@code DIR/stores/NAMESPACE/NAME/FILE}. */
+    /** Matches the part of {@code DIR/stores/NAMESPACE/NAME/FILE} below {@code DIR}. */
     private static final Pattern STORE = Pattern.compile("/(stores(?:/[^/]+){3})$");
 
     public Security {
@@ -30,10 +31,10 @@ public record Security(SortedMap<String, String> settings, String users, SortedM
     }
 
     /**
-     * Puts together the settings for TLS and the users of clients.
+     * Combines the TLS and client authentication settings.
      *
-     * @param tlsSettings the keys of zoo.cfg for TLS
-     * @param passwords of the users, by name
+     * @param tlsSettings the zoo.cfg settings for TLS
+     * @param passwords the passwords, by user name
      */
     public static Security of(
             ServerTls tls, Map<String, String> tlsSettings, SaslUsers users, Map<String, String> passwords) {
@@ -45,8 +46,8 @@ public record Security(SortedMap<String, String> settings, String users, SortedM
     }
 
     /**
-     * The settings that name key stores and trust stores, with their paths in this state directory. The stored paths are those of
-     * the place where the directory was when the configuration was applied; it may have been moved or copied since.
+     * Returns the key store and trust store settings, with their paths rebased on the given state directory. The
+     * directory may have been moved or copied since the paths were stored.
      */
     Map<String, String> storesIn(Path stateDirectory) {
         Map<String, String> stores = new TreeMap<>();
@@ -59,7 +60,7 @@ public record Security(SortedMap<String, String> settings, String users, SortedM
         return stores;
     }
 
-    /** Passwords are quoted, as {@code start.sh} does it in a cluster. */
+    /** Quotes passwords the same way as {@code start.sh} does in a cluster. */
     private static String jaas(Map<String, String> passwords) {
         StringBuilder text =
                 new StringBuilder("Server {\n  org.apache.zookeeper.server.auth.DigestLoginModule required");
@@ -71,7 +72,7 @@ public record Security(SortedMap<String, String> settings, String users, SortedM
         return text.append(";\n};\n").toString();
     }
 
-    /** Does not show the passwords. */
+    /** Omits the passwords. */
     @Override
     public String toString() {
         return "Security" + aspects.keySet();

@@ -17,11 +17,12 @@ import java.util.zip.ZipFile;
 import org.apache.zookeeper.Version;
 
 /**
- * The jars that a ZooKeeper server needs. Those that the daemon uses too are found in its own class path by one of their classes, so
- * that this works whether the daemon runs from its package, in development mode or in a test.
+ * The jars that a ZooKeeper server needs. Jars that the daemon also uses are located on its own class path through one
+ * of their classes, which works in the packaged daemon, in development mode and in tests.
  *
- * <p>The others are in the directory {@code local-servers} beside the daemon: Jetty and the metrics provider, and a subdirectory for each
- * additional version of ZooKeeper. The image has only those subdirectories, so its servers run without AdminServer and metrics.
+ * <p>The rest are in the {@code local-servers} directory next to the daemon: Jetty, the metrics provider, and a
+ * subdirectory for each additional ZooKeeper version. The container image has only those subdirectories, so its servers
+ * run without AdminServer and metrics.
  */
 public record ServerClassPath(List<Path> jars) {
     private static final List<String> NEEDED = List.of(
@@ -44,7 +45,7 @@ public record ServerClassPath(List<Path> jars) {
             "com.fasterxml.jackson.core.JsonParser",
             "com.fasterxml.jackson.annotation.JsonInclude",
             "org.apache.commons.io.IOUtils",
-            // Connections by Netty, and SASL, whose configuration refers to the classes of TLS.
+            // Netty connections, and SASL, whose configuration refers to TLS classes.
             "io.netty.bootstrap.ServerBootstrap",
             "io.netty.buffer.ByteBuf",
             "io.netty.util.concurrent.Future",
@@ -71,7 +72,7 @@ public record ServerClassPath(List<Path> jars) {
         return new ServerClassPath(List.copyOf(jars));
     }
 
-    /** Returns the class path for one of the {@link #versions()}, whose own jars come first. */
+    /** Returns the class path for one of the {@link #versions()}, with that version's jars first. */
     ServerClassPath of(String version) {
         Stream<Path> own =
                 extras().filter(directory -> directory.endsWith(version)).flatMap(ServerClassPath::list);
@@ -102,8 +103,8 @@ public record ServerClassPath(List<Path> jars) {
     }
 
     /**
-     * The entries of {@code local-servers}. It is at most three levels above the daemon's classes: these are in {@code lib/app} of the package, and in
-     * {@code target/quarkus-app/app} or {@code target/classes} of a build.
+     * Lists {@code local-servers}, which is at most three levels above the daemon's classes. Those are in {@code
+     * lib/app} in a distribution, and in {@code target/quarkus-app/app} or {@code target/classes} in a build.
      */
     private static Stream<Path> extras() {
         return Stream.iterate(jarOf(ServerClassPath.class.getName()).getParent(), Objects::nonNull, Path::getParent)

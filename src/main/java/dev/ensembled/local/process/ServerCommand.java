@@ -13,11 +13,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The command that starts a server. The class path is passed in the environment, which contains little else, to keep the
- * command line short: the system shows only its first 4 kB, and a server is identified by it.
+ * Builds the command that starts a server. The class path is passed in an otherwise minimal environment to keep the
+ * command line short: servers are identified by their command line, and the OS shows only its first 4 kB.
  */
 public record ServerCommand(ServerClassPath classPath) {
-    /** The variables that a JVM may need about the machine and its user; the servers inherit no other variables. */
+    /** The only environment variables that servers inherit. They describe the machine and its user. */
     private static final Set<String> INHERITED = Set.of(
             "PATH",
             "HOME",
@@ -33,19 +33,19 @@ public record ServerCommand(ServerClassPath classPath) {
 
     private static final Pattern POD_LOGS = Pattern.compile("(?<=[:=])/logs(?=/|$)");
 
-    /** The option that identifies the process of a record. */
+    /** The option that ties a process to its record. */
     static String marker(String uid) {
         return "-Densembled.uid=" + uid;
     }
 
-    /** The option that identifies the processes of a directory, for a process that has no record. */
-    static String place(Path dir) {
+    /** The option that ties a process to its directory, in case its record is lost. */
+    static String directoryMarker(Path dir) {
         return "-Densembled.place=" + dir;
     }
 
     /**
-     * The Java for a server that starts now: that of the daemon, or, if an upgrade has removed it, the one that the launcher would
-     * choose now; empty if there is none.
+     * The Java executable for a new server. This is the daemon's own or, if an upgrade has removed that, the one that
+     * the launcher would choose now. Empty if there is none.
      */
     static Optional<Path> java() {
         Stream<Path> home = Stream.ofNullable(System.getenv("JAVA_HOME")).map(dir -> Path.of(dir, "bin", "java"));
@@ -61,15 +61,15 @@ public record ServerCommand(ServerClassPath classPath) {
         return Path.of(System.getProperty("java.home"), "bin", "java");
     }
 
-    /** A builder that is ready to start; the output of the process is written to the server's log directory. */
+    /** Returns a builder that is ready to start. The output of the process goes to the server's log directory. */
     ProcessBuilder builder(ServerDirectory files, ServerConfiguration target, String uid) {
         List<String> line = new ArrayList<>();
         line.add(java().orElseGet(ServerCommand::javaOfDaemon).toString());
         line.add(marker(uid));
-        line.add(place(files.dir()));
+        line.add(directoryMarker(files.dir()));
         line.add("-Xmx" + target.heapBytes());
-        line.addAll(fastStart(target.options()));
-        line.addAll(fixed(files));
+        line.addAll(fastStartOptions(target.options()));
+        line.addAll(fixedOptions(files));
         if (!target.security().users().isEmpty()) {
             line.add("-Djava.security.auth.login.config=" + files.users());
             line.add(SaslUsers.DOLLAR);
@@ -96,13 +96,13 @@ public record ServerCommand(ServerClassPath classPath) {
         return INHERITED.contains(variable) || variable.startsWith("LC_");
     }
 
-    /** Returns an option that names files below {@code /logs}, as a pod has that directory, with those of this machine. */
+    /** Rewrites a path below {@code /logs}, the log directory of a pod, to the server's local log directory. */
     private static String localized(String option, Path logs) {
         return POD_LOGS.matcher(option).replaceFirst(Matcher.quoteReplacement(logs.toString()));
     }
 
-    /** Options with which a small server serves sooner: the serial collector, one compiler and the JDK's shared classes. */
-    private List<String> fastStart(List<String> userOptions) {
+    /** Options that speed up the start of a small server: the serial collector, C1 only, and class data sharing. */
+    private List<String> fastStartOptions(List<String> userOptions) {
         List<String> options = new ArrayList<>();
         boolean ownCollector = userOptions.stream().anyMatch(option -> option.matches("-XX:\\+Use\\w+GC"));
         if (!ownCollector) {
@@ -113,11 +113,12 @@ public record ServerCommand(ServerClassPath classPath) {
         return options;
     }
 
-    private static List<String> fixed(ServerDirectory files) {
+    private static List<String> fixedOptions(ServerDirectory files) {
         return List.of(
                 "-Dsun.net.inetaddr.ttl=1",
                 "-Dsun.net.inetaddr.negative.ttl=0",
-                // A server that ran out of memory does not work, and parts of it may continue to run for a long time.
+                // A server that ran out of memory is broken, but some of its threads could keep running for a long
+                // time.
                 "-XX:+ExitOnOutOfMemoryError",
                 "-Djava.awt.headless=true",
                 "-Djava.util.logging.manager=org.jboss.logmanager.LogManager",

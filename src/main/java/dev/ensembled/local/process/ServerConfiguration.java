@@ -17,15 +17,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The configuration from which the servers of an ensemble are started: the counterpart of a StatefulSet's pod template. The
- * membership is not part of it: each server keeps it beside its data, and it changes by reconfiguration, not by a restart.
+ * The configuration from which an ensemble's servers start: the counterpart of a StatefulSet's pod template. It
+ * excludes the membership, which each server stores next to its data, and which changes by reconfiguration instead of
+ * by a restart.
  *
  * @param version the ZooKeeper version
- * @param settings the settings in zoo.cfg, except the paths, which differ for each server
- * @param heapBytes the maximum size of the heap
- * @param options additional options of the JVM
+ * @param settings the zoo.cfg settings, except the paths, which differ for each server
+ * @param heapBytes the maximum heap size
+ * @param options additional JVM options
  * @param superDigest the digest of the super user's password; empty if there is none yet
- * @param security null in a file of a version that had neither TLS nor users
+ * @param security null in files from versions without TLS and users
  */
 public record ServerConfiguration(
         String version,
@@ -43,7 +44,7 @@ public record ServerConfiguration(
         security = Objects.requireNonNullElse(security, Security.NONE);
     }
 
-    /** The target that the spec asks for. */
+    /** The configuration that the spec asks for. */
     public static ServerConfiguration of(Desired desired, String superDigest, Security security) {
         ServerConfig config = ServerConfig.of(
                 desired, new Layout(Map.of(), id -> Ports.from(0).endpoint()));
@@ -66,7 +67,7 @@ public record ServerConfiguration(
         return all;
     }
 
-    /** The digests of the parts, by name. */
+    /** A digest of each aspect of the configuration, by name. */
     public Map<String, String> aspects() {
         Map<String, String> aspects = new TreeMap<>(security.aspects());
         aspects.put("config", Digest.of(new ServerConfig(settings).zooCfg()));
@@ -82,7 +83,7 @@ public record ServerConfiguration(
         return Digest.of(aspects.values().toArray(String[]::new));
     }
 
-    /** The paths of the differences, for people. */
+    /** The paths of the fields that differ, for display. */
     public List<String> differences(ServerConfiguration other) {
         List<String> paths = new ArrayList<>();
         if (!version.equals(other.version)) {

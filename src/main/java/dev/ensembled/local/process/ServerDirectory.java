@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 public record ServerDirectory(Path dir) {
     private static final String SUPER_DIGEST = "DigestAuthenticationProvider.superDigest";
 
-    /** {@code DIR}, in which the directory of the server is. */
+    /** The state directory, {@code DIR}. */
     public Path stateDirectory() {
         return dir.resolve("../../../..").normalize();
     }
@@ -51,7 +51,7 @@ public record ServerDirectory(Path dir) {
         return conf().resolve("logging.properties");
     }
 
-    /** The users of clients, as a JAAS file. */
+    /** The JAAS file with the client users. */
     Path users() {
         return conf().resolve("users.jaas");
     }
@@ -69,16 +69,16 @@ public record ServerDirectory(Path dir) {
     }
 
     /** The warnings and errors that the server has logged since its last start. */
-    Path troubles() {
+    Path errorLog() {
         return logs().resolve("troubles.log");
     }
 
-    /** The part of them before the last rotation. */
-    Path earlierTroubles() {
+    /** The same log before its last rotation. */
+    Path rotatedErrorLog() {
         return logs().resolve("troubles.log.1");
     }
 
-    /** The output of the JVM itself, before the server begins to log, or if the JVM cannot start. */
+    /** The JVM's own output, from before the server starts logging or from a JVM that fails to start. */
     Path output() {
         return logs().resolve("output.log");
     }
@@ -96,7 +96,7 @@ public record ServerDirectory(Path dir) {
 
     void makeDirectories() throws IOException {
         Files.createDirectories(conf());
-        // ZooKeeper rewrites zoo.cfg, which contains the super user's digest, with file permissions of its own choice.
+        // ZooKeeper rewrites zoo.cfg, which contains the super user's digest, with default permissions.
         Files.setPosixFilePermissions(conf(), PosixFilePermissions.fromString("rwx------"));
         Files.createDirectories(logs());
         Files.createDirectories(datalog());
@@ -121,9 +121,9 @@ public record ServerDirectory(Path dir) {
         if (!target.security().users().isEmpty()) {
             DurableFile.replaceSecret(users(), target.security().users().getBytes(StandardCharsets.UTF_8));
         }
-        Files.writeString(loggingConfig(), ServerLogging.properties(serverLog(), troubles()));
-        Files.deleteIfExists(troubles());
-        Files.deleteIfExists(earlierTroubles());
+        Files.writeString(loggingConfig(), ServerLogging.properties(serverLog(), errorLog()));
+        Files.deleteIfExists(errorLog());
+        Files.deleteIfExists(rotatedErrorLog());
     }
 
     /** Deletes a directory and its content, if it exists. */

@@ -19,22 +19,22 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The persistent files of one server: its database, and the membership that it saw last. A server that finds its own
- * database and a membership that lists it may start; any other server needs a start permit first (docs/invariants.md, rule
- * 10). This class never deletes a database without keeping the newest one in {@code aside}.
+ * The persistent files of one server: its database, and the last membership that it saw. A server may start if it has
+ * its own database and a membership that lists it. Any other server needs a start permit first (docs/invariants.md,
+ * rule 10). A database that is replaced is moved to {@code aside}, which keeps the most recent one.
  */
 public record ServerDisk(ServerDirectory files, EnsembleId ensemble, int id) {
     static final String DATABASE = "version-2";
     private static final String ACCEPTED_EPOCH = "acceptedEpoch";
-    /** The file beside a restored database with the epoch that it was given. */
-    private static final String FILLED = "filled";
+    /** The marker file of a restored database. It contains the epoch that the restore assigned. */
+    private static final String RESTORE_MARKER = "filled";
 
     private static final String DYNAMIC = "zoo.cfg.dynamic";
 
     /**
-     * The disk state that was found.
+     * The result of inspecting the disk.
      *
-     * @param reason why the disk is not fine, for people; empty if it is fine
+     * @param reason a human-readable explanation; empty if the disk is fine
      */
     record DiskState(Disk disk, String reason) {
         private static final DiskState FINE = new DiskState(Disk.FINE, "");
@@ -47,7 +47,7 @@ public record ServerDisk(ServerDirectory files, EnsembleId ensemble, int id) {
         }
         if (hasData()) {
             return isListed()
-                    ? logOfZeros()
+                    ? zeroFilledLog()
                             .map(log -> new DiskState(
                                     Disk.CORRUPT,
                                     "the newest transaction log, " + log.getFileName() + ", contains only zeros"))
@@ -63,11 +63,13 @@ public record ServerDisk(ServerDirectory files, EnsembleId ensemble, int id) {
     }
 
     /**
-     * Moves a newest transaction log of only zeros out of the database, if this is the only server of its ensemble. The file holds no
-     * transaction, and no other server has writes that a start without it could overrule.
+     * Moves the newest transaction log out of the database if it contains only zeros and this is the ensemble's only
+     * server. This is safe: the file holds no transactions, and there is no other server whose writes could be
+     * overruled.
      */
-    void moveLogOfZerosAsideIfAlone() throws IOException {
-        Optional<Path> log = belongsToAnother().isEmpty() && hasData() && isAlone() ? logOfZeros() : Optional.empty();
+    void moveZeroFilledLogAsideIfAlone() throws IOException {
+        Optional<Path> log =
+                belongsToAnother().isEmpty() && hasData() && isAlone() ? zeroFilledLog() : Optional.empty();
         if (log.isPresent()) {
             Files.move(log.get(), files.datalog().resolve(log.get().getFileName()), StandardCopyOption.ATOMIC_MOVE);
         }
@@ -81,8 +83,11 @@ public record ServerDisk(ServerDirectory files, EnsembleId ensemble, int id) {
                         == 1;
     }
 
-    /** An empty file does not count, since ZooKeeper deletes that itself. */
-    private Optional<Path> logOfZeros() throws IOException {
+    /**
+     * Returns the newest transaction log if it contains only zeros. An empty file is ignored, since ZooKeeper deletes
+     * it itself.
+     */
+    private Optional<Path> zeroFilledLog() throws IOException {
         Optional<Path> newest;
         try (Stream<Path> entries = Files.list(files.datalog().resolve(DATABASE))) {
             newest = entries.filter(file -> file.getFileName().toString().matches("log\\.[0-9a-f]{1,16}"))
@@ -106,11 +111,11 @@ public record ServerDisk(ServerDirectory files, EnsembleId ensemble, int id) {
 
     /** Whether the directories contain anything that may be data. */
     boolean isNotEmpty() throws IOException {
-        return isFilled(files.data()) || isFilled(files.datalog());
+        return hasEntries(files.data()) || hasEntries(files.datalog());
     }
 
-    /** Whether no committed membership has listed this server yet, so that it is still a learner. */
-    boolean isNoMemberYet() throws IOException {
+    /** Whether this server is still a learner, which no committed membership has listed yet. */
+    boolean isLearner() throws IOException {
         Optional<Path> newest = newestMembership();
         return newest.isEmpty() || newest.get().getFileName().toString().equals(DYNAMIC) || !lists(newest.get());
     }
@@ -122,21 +127,23 @@ public record ServerDisk(ServerDirectory files, EnsembleId ensemble, int id) {
 
     /** Prepares the disk for a start with an empty database and this membership. */
     void prepareBootstrap(List<String> lines) throws IOException {
-        putAside();
+        moveAside();
         writeIdentity();
         seed(lines);
-        // In the directory of the log: if logs and snapshots are separate, ZooKeeper looks for the file there.
+        // With separate log and snapshot directories, ZooKeeper looks for this file in the log directory.
         Files.writeString(files.datalog().resolve("initialize"), "");
     }
 
     /** Prepares the disk for a start without a database, as a learner in this membership. */
     void prepareJoin(List<String> lines) throws IOException {
-        putAside();
+        moveAside();
         writeIdentity();
         seed(lines);
     }
 
-    /** Whether the database is that of the server with this id in another ensemble, which is named as {@code NAMESPACE/NAME}. */
+    /**
+     * Whether the database belongs to the server with the same id in another ensemble, given as {@code NAMESPACE/NAME}.
+     */
     public boolean hasDataOf(String other) throws IOException {
         return hasData()
                 && read(files.identity()).equals(Optional.of(other))
@@ -147,34 +154,34 @@ public record ServerDisk(ServerDirectory files, EnsembleId ensemble, int id) {
     void prepareRestored(List<String> lines) throws IOException {
         files.makeDirectories();
         seed(lines);
-        // Last: once the data belongs to this ensemble, the server starts with whatever membership it finds.
+        // Written last: once the data belongs to this ensemble, the server starts with whatever membership it finds.
         writeIdentity();
     }
 
     /**
-     * Puts a snapshot in the place of the database, which is put aside, so that the server starts with it by itself. May be interrupted and
-     * repeated at any point.
+     * Moves the database aside and installs a snapshot, with which the server can start without a permit. Safe to
+     * interrupt and retry at any point.
      *
-     * @param epoch with which the server begins
+     * @param epoch the epoch with which the server starts
      */
     public void fill(List<String> lines, long epoch, Snapshot snapshot) throws IOException {
         files.makeDirectories();
         Path database = files.data().resolve(DATABASE);
         Path next = files.data().resolve(DATABASE + ".new");
         ServerDirectory.delete(next);
-        Optional<String> filled = read(database.resolve(FILLED));
-        if (filled.isPresent() && filled.equals(read(database.resolve(ACCEPTED_EPOCH)))) {
-            // Put there by an earlier attempt, and never used, since no election was after it: what is aside is more
-            // valuable.
+        Optional<String> restoredEpoch = read(database.resolve(RESTORE_MARKER));
+        if (restoredEpoch.isPresent() && restoredEpoch.equals(read(database.resolve(ACCEPTED_EPOCH)))) {
+            // An earlier attempt installed this database, and no election has used it. It must not overwrite the
+            // original in aside.
             Files.move(database, next, StandardCopyOption.ATOMIC_MOVE);
             ServerDirectory.delete(next);
         }
         Files.createDirectories(next);
         receive(snapshot, next.resolve("snapshot." + snapshot.zxid() + ".gz"));
-        for (String file : List.of("currentEpoch", ACCEPTED_EPOCH, FILLED)) {
+        for (String file : List.of("currentEpoch", ACCEPTED_EPOCH, RESTORE_MARKER)) {
             write(next.resolve(file), Long.toString(epoch));
         }
-        putAside();
+        moveAside();
         writeIdentity();
         seed(lines);
         Files.createDirectories(files.datalog().resolve(DATABASE));
@@ -207,7 +214,7 @@ public record ServerDisk(ServerDirectory files, EnsembleId ensemble, int id) {
         write(seed(), String.join("\n", lines));
     }
 
-    /** Returns whose data this is; empty if it is that of this server, or has no owner. */
+    /** Describes the other owner of the data; empty if the data belongs to this server or has no owner. */
     public Optional<String> belongsToAnother() throws IOException {
         Optional<String> owner = read(files.myid());
         if (owner.isPresent() && !owner.get().equals(Integer.toString(id))) {
@@ -219,7 +226,8 @@ public record ServerDisk(ServerDirectory files, EnsembleId ensemble, int id) {
     }
 
     /**
-     * Whether there is a database: a snapshot, and the directory of the log; either directory may be lost without the other.
+     * Whether there is a database. Checks both the snapshots and the log directory, since either may be lost on its
+     * own.
      */
     boolean hasData() throws IOException {
         Path snapshots = files.data().resolve(DATABASE);
@@ -273,12 +281,12 @@ public record ServerDisk(ServerDirectory files, EnsembleId ensemble, int id) {
         return suffix.isEmpty() ? BigInteger.valueOf(-1) : new BigInteger(suffix.substring(1), 16);
     }
 
-    /** Puts the database aside. Only the latest one is kept, and an empty database does not replace one that has data. */
-    private void putAside() throws IOException {
+    /** Moves the database aside. Only the latest one is kept, and an empty database never replaces one with data. */
+    private void moveAside() throws IOException {
         for (Path directory : List.of(files.data(), files.datalog())) {
             Files.deleteIfExists(directory.resolve("initialize"));
             Path database = directory.resolve(DATABASE);
-            if (isFilled(database)) {
+            if (hasEntries(database)) {
                 Path aside = directory.resolve("aside").resolve(DATABASE);
                 ServerDirectory.delete(aside);
                 Files.createDirectories(aside.getParent());
@@ -289,7 +297,7 @@ public record ServerDisk(ServerDirectory files, EnsembleId ensemble, int id) {
         }
     }
 
-    private static boolean isFilled(Path directory) throws IOException {
+    private static boolean hasEntries(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return false;
         }

@@ -12,32 +12,32 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Why a server process has ended by itself, as far as its logs tell.
+ * Why a server process exited on its own, according to its logs.
  *
- * @param reason in one word
+ * @param reason a one-word reason
  * @param message the line in which the server or its JVM reported the reason; empty if there is none
  * @param disk CORRUPT if the server could not read its data
  */
 record ServerExit(String reason, String message, Disk disk) {
-    /** The reason of a process that ended because it could not load its data. */
+    /** The reason for a process that could not load its data. */
     static final String DISK_CORRUPT = "DiskCorrupt";
 
     private static final String CANNOT_LOAD = "Unable to load database on disk";
 
     /**
-     * Reads the logs of the server that ran last in a directory.
+     * Reads the logs of the last server that ran in a directory.
      *
-     * @param repeated whether the server has ended again and again soon after its start
+     * @param crashLoop whether the server has repeatedly exited soon after starting
      */
-    static ServerExit of(ServerDirectory files, boolean repeated) throws IOException {
+    static ServerExit of(ServerDirectory files, boolean crashLoop) throws IOException {
         List<String> printed = lines(files.output());
-        List<String> errors = lines(files.troubles());
-        String reason = repeated ? "CrashLoop" : "Exited";
+        List<String> errors = lines(files.errorLog());
+        String reason = crashLoop ? "CrashLoop" : "Exited";
         List<String> all = Stream.concat(printed.stream(), errors.stream()).toList();
         Optional<Cause> cause = Cause.in(String.join("\n", all));
         if (cause.isPresent()) {
             String line = all.stream()
-                    .filter(one -> cause.get().find(one).isPresent())
+                    .filter(candidate -> cause.get().find(candidate).isPresent())
                     .findFirst()
                     .orElseThrow();
             return new ServerExit(cause.get() == Cause.HEAP_FULL ? SlotState.OUT_OF_MEMORY : reason, line, Disk.FINE);
@@ -45,7 +45,7 @@ record ServerExit(String reason, String message, Disk disk) {
         if (errors.stream().anyMatch(line -> line.contains(CANNOT_LOAD))) {
             return new ServerExit(DISK_CORRUPT, "ZooKeeper cannot load its data: " + rootCause(errors), Disk.CORRUPT);
         }
-        return new ServerExit(reason, lastWords(printed, files), Disk.FINE);
+        return new ServerExit(reason, finalMessage(printed, files), Disk.FINE);
     }
 
     /** The deepest cause, because the other exceptions only wrap it. */
@@ -58,7 +58,7 @@ record ServerExit(String reason, String message, Disk disk) {
     }
 
     /** A JVM that cannot start prints the reason in its first line; a server logs it in its last line. */
-    private static String lastWords(List<String> printed, ServerDirectory files) throws IOException {
+    private static String finalMessage(List<String> printed, ServerDirectory files) throws IOException {
         if (!printed.isEmpty()) {
             return printed.get(0);
         }
@@ -67,7 +67,7 @@ record ServerExit(String reason, String message, Disk disk) {
         return ErrorLines.areMixedWithRoutine(last) ? ErrorLines.of(last) : last;
     }
 
-    /** Reads a whole file, which is safe because all three are bounded: the output is of one start, and the logs rotate. */
+    /** Reads a whole file. All three files are bounded: the output covers only one start, and the logs rotate. */
     private static List<String> lines(Path log) throws IOException {
         if (!Files.exists(log)) {
             return List.of();

@@ -2,12 +2,12 @@ package dev.ensembled.local.process;
 
 import java.nio.file.Path;
 
-/** The logging configuration of a server: one file of at most a few megabytes, and two older files. */
+/** The logging configuration of a server: a log of at most a few megabytes, and two rotated files. */
 final class ServerLogging {
     private ServerLogging() {}
 
     /** The properties for JBoss LogManager, which the daemon uses too, so that a server needs no additional jars. */
-    static String properties(Path log, Path troubles) {
+    static String properties(Path log, Path errorLog) {
         return """
                 logger.level=${zookeeper.console.threshold:INFO}
                 logger.handlers=FILE,TROUBLES
@@ -40,7 +40,7 @@ final class ServerLogging {
                 formatter.PATTERN.properties=pattern
                 formatter.PATTERN.pattern=%%d{yyyy-MM-dd HH:mm:ss,SSS} %%-5p [%%t] %%c{1} - %%m%%e%%n
                 """
-                .formatted(escaped(log), escaped(troubles));
+                .formatted(escaped(log), escaped(errorLog));
     }
 
     private static String escaped(Path path) {

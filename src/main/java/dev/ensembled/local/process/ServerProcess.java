@@ -14,14 +14,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
-/** A process in which a server runs, with its record, by which the next daemon finds it. */
+/** A server process, and the record through which the next daemon finds it. */
 public record ServerProcess(ProcessRecord record, ProcessHandle handle) {
     private static final Logger LOG = Logger.getLogger(ServerProcess.class);
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(5);
 
-    /** Starts a process, whose command line must have the UID of the record. */
+    /** Starts a process. Its command line must contain the UID of the record. */
     static ServerProcess start(ProcessBuilder builder, ProcessRecord record, ServerDirectory files) throws IOException {
-        // Recorded before the start: after a kill in between, the next daemon finds the process by its UID.
+        // Written first, so that the next daemon can find the process by its UID if this daemon is killed during the
+        // start.
         files.process().write(record);
         ProcessHandle started = builder.start().toHandle();
         try {
@@ -35,8 +36,8 @@ public record ServerProcess(ProcessRecord record, ProcessHandle handle) {
     }
 
     /**
-     * Finds the process that an earlier daemon started in a directory and that still runs, even if its record is lost or
-     * cannot be read: a second process must not run on the same data.
+     * Finds a running process that an earlier daemon started in a directory, even if its record is missing or
+     * unreadable. Two processes must never run on the same data.
      */
     static Optional<ServerProcess> runningIn(ServerDirectory files, Instant now) throws IOException {
         Optional<ProcessRecord> recorded = recorded(files);
@@ -67,8 +68,8 @@ public record ServerProcess(ProcessRecord record, ProcessHandle handle) {
     }
 
     /**
-     * Kills the process and waits for its end. SIGKILL is faster than SIGTERM and loses no data, because ZooKeeper syncs its
-     * log before it acknowledges a write.
+     * Kills the process and waits for it to exit. SIGKILL is faster than SIGTERM and loses no data, because ZooKeeper
+     * syncs its log before it acknowledges a write.
      */
     void kill() throws IOException {
         kill(handle);
@@ -76,11 +77,11 @@ public record ServerProcess(ProcessRecord record, ProcessHandle handle) {
 
     static void kill(ProcessHandle handle) throws IOException {
         handle.destroyForcibly();
-        long end = System.nanoTime() + KILL_TIMEOUT.toNanos();
+        long deadline = System.nanoTime() + KILL_TIMEOUT.toNanos();
         try {
-            // Polled, because for a process that another daemon started the JDK reports the end up to a second late.
+            // Polled, because the JDK reports the exit of an adopted process up to a second late.
             while (!hasEnded(handle)) {
-                if (System.nanoTime() > end) {
+                if (System.nanoTime() > deadline) {
                     throw new IOException("process " + handle.pid() + " did not exit after SIGKILL");
                 }
                 Thread.sleep(5);
@@ -92,8 +93,8 @@ public record ServerProcess(ProcessRecord record, ProcessHandle handle) {
     }
 
     /**
-     * Whether a process has ended and released its ports and files. On Linux this includes a zombie that its parent has not
-     * reaped yet: the parent of an adopted server is process 1, which may take a second or two.
+     * Whether a process has exited and released its ports and files. On Linux this includes zombies: the parent of an
+     * adopted server is process 1, which may take a second or two to reap it.
      */
     public static boolean hasEnded(ProcessHandle process) {
         return !process.isAlive() || isZombie(Path.of("/proc", Long.toString(process.pid())));
@@ -102,12 +103,11 @@ public record ServerProcess(ProcessRecord record, ProcessHandle handle) {
     private static boolean isZombie(Path proc) {
         try (Stream<Path> threads = Files.list(proc.resolve("task"))) {
             String stat = Files.readString(proc.resolve("stat"), StandardCharsets.ISO_8859_1);
-            // The state follows the name, which is in parentheses and may itself contain parentheses. It is the state
-            // of the
-            // first thread only, and the process keeps its resources until its last thread has ended.
+            // The state follows the name, which is in parentheses and may itself contain parentheses. It describes only
+            // the first thread, and the process keeps its resources until its last thread exits.
             return stat.startsWith("Z", stat.lastIndexOf(')') + 2) && threads.count() <= 1;
         } catch (IOException | UncheckedIOException e) {
-            // The process is gone, or the system has no /proc: then only the JDK knows whether it has ended.
+            // The process is gone, or there is no /proc. Either way, rely on the JDK.
             return false;
         }
     }

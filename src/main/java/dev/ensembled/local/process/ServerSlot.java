@@ -19,18 +19,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 
 /**
- * The slot of one server, in which at most one process runs at a time. A process that ends unexpectedly is started again
- * with the target that was applied last: immediately the first time, then after a delay that doubles up to half a minute,
- * and immediately again if it had run for a while. A server that may not start because of its disk state checks the disk
- * again each second, until its data is there or it has a start permit. Changes hold the slot's lock; {@link #state} never
- * waits for the lock.
+ * The slot of one server, in which at most one process runs at a time. A process that exits unexpectedly is restarted
+ * with the last applied configuration. The first restart is immediate, and later ones back off exponentially up to half
+ * a minute; a process that runs for a while resets the back-off. If the disk prevents a start, it is checked every
+ * second until the data appears or the server gets a start permit. Changes hold the slot's lock; {@link #state} never
+ * blocks.
  */
 public final class ServerSlot {
     private static final Duration HEALTHY_RUN = Duration.ofSeconds(30);
     private static final Duration FIRST_DELAY = Duration.ofMillis(500);
     private static final Duration DISK_CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final int MAX_DOUBLINGS = 6;
-    private static final long ENOUGH_BYTES = 1L << 30;
+    private static final long LOW_SPACE_BYTES = 1L << 30;
 
     private final int id;
     private final ServerDirectory files;
@@ -46,9 +46,9 @@ public final class ServerSlot {
     private int crashes;
 
     /**
-     * A slot in which nothing runs yet.
+     * Creates an empty slot.
      *
-     * @param onExit called in a system thread with the UID of a process that ended unexpectedly
+     * @param onExit called on a JDK thread with the UID of a process that exited unexpectedly
      */
     ServerSlot(
             ServerDisk disk, Ports ports, Clock clock, ServerCommand command, BiConsumer<ServerSlot, String> onExit) {
@@ -65,7 +65,7 @@ public final class ServerSlot {
         return state;
     }
 
-    /** The settings with which its server is started; empty if no server should run. */
+    /** The zoo.cfg settings for the next start; empty if no server should run. */
     public synchronized Optional<SortedMap<String, String>> settings() {
         return Optional.ofNullable(target).map(ServerConfiguration::allSettings);
     }
@@ -74,34 +74,42 @@ public final class ServerSlot {
         return ports;
     }
 
-    /** Returns why the server does not serve, if its log reveals that. */
-    public Optional<Diagnosis> diagnosis(SlotState seen, Server server) {
-        return new ServerTroubles(files, seen).diagnosis(server, clock.instant());
+    /** Returns why the server is not serving, if its log shows a known cause. */
+    public Optional<Diagnosis> diagnosis(SlotState observed, Server server) {
+        return new ServerTroubles(files, observed).diagnosis(server, clock.instant());
     }
 
-    /** Returns the options of the server's JVM as far as they set its heap. Only an outdated process is asked, which is slow. */
-    public synchronized String jvmOptions(SlotState seen) {
-        return seen.record()
+    /**
+     * Returns JVM options that include the server's heap size. Reading a command line is slow, so this is done only for
+     * outdated processes.
+     */
+    public synchronized String jvmOptions(SlotState observed) {
+        return observed.record()
                 .map(process -> target != null && target.revision().equals(process.revision())
                         ? "-Xmx" + target.heapBytes()
                         : process.commandLine())
                 .orElse("");
     }
 
-    /** Returns how full and how slow its disk is. A disk with room left is not full at any percentage, since it holds much else. */
-    public DiskReport diskReport(SlotState seen) {
+    /**
+     * Returns how full and how slow the disk is. The disk is shared with much else, so its usage is reported only when
+     * little free space is left.
+     */
+    public DiskReport diskReport(SlotState observed) {
         File disk = files.dir().toFile();
         long free = disk.getUsableSpace();
         long total = disk.getTotalSpace();
-        int percent = total > 0 && free < ENOUGH_BYTES ? (int) (100 - 100 * free / total) : 0;
-        String log = new ServerTroubles(files, seen).logSince(clock.instant().minus(DiskReport.WINDOW));
+        int percent = total > 0 && free < LOW_SPACE_BYTES ? (int) (100 - 100 * free / total) : 0;
+        String log =
+                new ServerTroubles(files, observed).logSince(clock.instant().minus(DiskReport.WINDOW));
         return new DiskReport(percent, 0, DiskReport.parse(log).slowFsyncMillis());
     }
 
     /**
-     * Takes over the process that an earlier daemon started here, if it still runs.
+     * Adopts the process that an earlier daemon started here, if it is still running.
      *
-     * @param applied empty if the target is unknown: then the process continues, and is not started again when it ends
+     * @param applied empty if the configuration is unknown, in which case the process keeps running but is not
+     *     restarted when it exits
      */
     synchronized void adopt(Optional<ServerConfiguration> applied) throws IOException {
         target = applied.orElse(null);
@@ -111,13 +119,13 @@ public final class ServerSlot {
     private void adopt() throws IOException {
         Optional<ServerProcess> found = ServerProcess.runningIn(files, clock.instant());
         if (found.isPresent()) {
-            runs(found.get(), startCheck.permit());
+            markRunning(found.get(), startCheck.permit());
         }
     }
 
     /**
-     * Keeps a process running in this slot from now on, started with this target. Returns whether a start was attempted now,
-     * because no process had run after the slot was created or ended.
+     * Keeps a process running in this slot from now on, using this configuration. Returns whether a start was
+     * attempted, which happens only in a new or stopped slot.
      */
     synchronized boolean keep(ServerConfiguration applied) throws IOException {
         target = applied;
@@ -132,12 +140,12 @@ public final class ServerSlot {
     }
 
     /**
-     * Permits the server to start without its own data, and starts it if it waits; false if the UID is not its own. A server
-     * that does not wait runs, or ended for another reason than its disk: then its next start keeps the delay, since a
-     * permit does not repair what makes it exit.
+     * Permits the server to start without its own data, and starts it if it was waiting for that. Returns false if the
+     * UID is not the current one. A server that exited for a reason other than its disk keeps its back-off, since a
+     * permit does not fix that reason.
      */
     synchronized boolean permit(String uid, StartPermit how, List<String> membership) throws IOException {
-        if (target == null || !state.isOf(uid)) {
+        if (target == null || !state.hasUid(uid)) {
             return false;
         }
         if (state.disk() == Disk.FINE) {
@@ -152,20 +160,20 @@ public final class ServerSlot {
         return true;
     }
 
-    /** Kills the process with this UID and starts another one with the target; false if the UID is not the current one. */
+    /** Kills the process with this UID and starts a new one. Returns false if the UID is not the current one. */
     synchronized boolean restart(String uid) throws IOException {
-        if (target == null || !state.isOf(uid)) {
+        if (target == null || !state.hasUid(uid)) {
             return false;
         }
         kill();
-        startCheck.forget();
+        startCheck.revokePermit();
         state = SlotState.EMPTY;
         crashes = 0;
         start();
         return true;
     }
 
-    /** Kills the process without waiting for its end, and starts no other one; {@link #end} waits for it. */
+    /** Kills the process without waiting for it, and disables restarts. {@link #end} waits for the exit. */
     synchronized void signalKill() {
         target = null;
         if (process != null) {
@@ -173,39 +181,39 @@ public final class ServerSlot {
         }
     }
 
-    /** Kills the process and starts no other one until {@link #keep}. */
+    /** Kills the process, and disables restarts until {@link #keep} is called. */
     synchronized void end() throws IOException {
         target = null;
         kill();
         state = SlotState.EMPTY;
     }
 
-    /** Like {@code end}, for a slot that is removed: a later server in it needs a new start permit. */
+    /** Like {@code end}, but also revokes the start permit, because the slot is being removed. */
     synchronized void scaleDown() throws IOException {
         end();
-        startCheck.forget();
+        startCheck.revokePermit();
     }
 
-    /** Records that the process with this UID has ended; false if this is already known. */
+    /** Records that the process with this UID has exited. Returns false if that was already known. */
     synchronized boolean exited(String uid) throws IOException {
-        if (process == null || !state.isOf(uid)) {
+        if (process == null || !state.hasUid(uid)) {
             return false;
         }
         ProcessRecord record = state.record().orElseThrow();
         process = null;
         crashes = record.created().plus(HEALTHY_RUN).isBefore(clock.instant()) ? 1 : crashes + 1;
         ServerExit exit = ServerExit.of(files, crashes > 2);
-        stopped(record, exit.reason(), exit.message(), exit.disk());
+        markStopped(record, exit.reason(), exit.message(), exit.disk());
         return true;
     }
 
-    /** The time to wait before {@link #startIfDown}; empty if a process runs, or none should run. */
-    synchronized Optional<Duration> due() {
+    /** The time to wait before {@link #startIfDown}; empty if a process is running, or none should run. */
+    synchronized Optional<Duration> nextStartDelay() {
         boolean none = target == null || process != null;
-        return none ? Optional.empty() : Optional.of(state.waits() ? DISK_CHECK_INTERVAL : delay());
+        return none ? Optional.empty() : Optional.of(state.isWaitingForDisk() ? DISK_CHECK_INTERVAL : delay());
     }
 
-    /** Starts a process if none runs and one should run; returns whether the state of the slot has changed. */
+    /** Starts a process if one should be running but is not. Returns whether the state of the slot changed. */
     synchronized boolean startIfDown() throws IOException {
         SlotState before = state;
         if (target != null && process == null) {
@@ -225,47 +233,47 @@ public final class ServerSlot {
             crashes++;
             String message =
                     "port " + portInUse.get() + " of server " + id + " is in use by another process: stop that process";
-            stopped(next, "PortTaken", message, Disk.FINE);
+            markStopped(next, "PortTaken", message, Disk.FINE);
             return;
         }
         if (ServerCommand.java().isEmpty()) {
             crashes++;
             String message = ServerCommand.javaOfDaemon() + " no longer exists, and there is no other Java in JAVA_HOME"
                     + " or on the PATH: install Java 17 or later there, or restart the daemon";
-            stopped(next, "JavaNotFound", message, Disk.FINE);
+            markStopped(next, "JavaNotFound", message, Disk.FINE);
             return;
         }
-        StartCheck.Result check = startCheck.pass(state.disk() == Disk.CORRUPT);
+        StartCheck.Result check = startCheck.prepareStart(state.disk() == Disk.CORRUPT);
         if (!check.mayStart()) {
             String message = check.reason() + "; waiting for its data or a start permit";
-            stopped(next, reason(check.disk()), message, check.disk());
+            markStopped(next, reason(check.disk()), message, check.disk());
             return;
         }
         files.configure(target, startCheck.disk().membership(), ports);
         Optional<StartPermit> permit = startCheck.permit();
-        runs(ServerProcess.start(command.builder(files, target, next.uid()), next, files), permit);
+        markRunning(ServerProcess.start(command.builder(files, target, next.uid()), next, files), permit);
     }
 
-    private static String reason(Disk refused) {
-        return refused == Disk.BLANK ? "DiskBlank" : refused == Disk.FOREIGN ? "DiskForeign" : "DiskUnreadable";
+    private static String reason(Disk disk) {
+        return disk == Disk.BLANK ? "DiskBlank" : disk == Disk.FOREIGN ? "DiskForeign" : "DiskUnreadable";
     }
 
     /**
-     * The record of the next process; a record for which no process was started is used again, as the instance is the same.
+     * Returns the record for the next process. A record whose process never started is reused, since it is still the
+     * same instance.
      */
     private ProcessRecord nextRecord() {
         ProcessRecord fresh = ProcessRecord.fresh(target, clock.instant());
-        return state.record().filter(last -> last.isNotStartedAs(fresh)).orElse(fresh);
+        return state.record().filter(last -> last.isReusableFor(fresh)).orElse(fresh);
     }
 
     /**
-     * Shows a running process. A server that could not read its data when it ran last is assumed to be unable to read it
-     * until it answers; likewise, a server that ran out of memory is assumed to have too little memory. The message
-     * of an exit is kept if it reveals a cause.
+     * Records a running process. If the previous process could not read its data or ran out of memory, the problem is
+     * assumed to persist until the server responds. The exit message is kept if it shows a known cause.
      */
-    private void runs(ServerProcess started, Optional<StartPermit> permit) {
+    private void markRunning(ServerProcess started, Optional<StartPermit> permit) {
         process = started;
-        boolean mayBeCorrupt = state.disk() == Disk.CORRUPT && !state.waits() && permit.isEmpty();
+        boolean mayBeCorrupt = state.disk() == Disk.CORRUPT && !state.isWaitingForDisk() && permit.isEmpty();
         boolean explained =
                 state.disk() == Disk.FINE && Cause.in(state.message()).isPresent();
         boolean shortOfMemory = state.problem() == Problem.HEAP_FULL;
@@ -280,7 +288,7 @@ public final class ServerSlot {
         CompletableFuture<Void> unused = started.handle().onExit().thenRun(() -> onExit.accept(this, uid));
     }
 
-    private void stopped(ProcessRecord record, String reason, String message, Disk disk) throws IOException {
+    private void markStopped(ProcessRecord record, String reason, String message, Disk disk) throws IOException {
         state = new SlotState(Optional.of(record), Phase.CRASHED, reason, message, disk, startCheck.permit());
     }
 

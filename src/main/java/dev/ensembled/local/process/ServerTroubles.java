@@ -14,16 +14,18 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** What the logs of a server on this machine reveal, and the commands that repair it. */
+/** Diagnoses a local server from its logs, and supplies the shell commands for the remedies. */
 record ServerTroubles(ServerDirectory files, SlotState state) implements Diagnosis.Commands {
-    /** A server that cannot sync tries again, and logs the reason each time. */
+    /** A server that cannot sync keeps retrying, and logs the reason each time. */
     private static final Duration RECENT = Duration.ofSeconds(25);
 
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss").withZone(ZoneId.systemDefault());
     private static final Pattern DATED = Pattern.compile("[0-9]{4}-[0-9]{2}-[0-9]{2} ");
 
-    /** A server that answers has loaded its data, so the exit of the process before it is out of date then. */
+    /**
+     * Once a server responds, it has loaded its data, and the exit message of the previous process no longer applies.
+     */
     Optional<Diagnosis> diagnosis(Server server, Instant now) {
         if (server.isServing()) {
             return Optional.empty();
@@ -34,17 +36,17 @@ record ServerTroubles(ServerDirectory files, SlotState state) implements Diagnos
     }
 
     String logSince(Instant start) {
-        if (files.troubles().toFile().lastModified() < start.toEpochMilli()) {
+        if (files.errorLog().toFile().lastModified() < start.toEpochMilli()) {
             return "";
         }
         String from = TIME.format(start);
-        return (read(files.earlierTroubles()) + read(files.troubles()))
+        return (read(files.rotatedErrorLog()) + read(files.errorLog()))
                 .lines()
                 .dropWhile(line -> !DATED.matcher(line).lookingAt() || line.compareTo(from) < 0)
                 .collect(Collectors.joining("\n"));
     }
 
-    /** The file is bounded by its rotation, during which it may be missing. */
+    /** Rotation bounds the size of the file, and may make it disappear briefly. */
     private static String read(Path log) {
         try {
             return Files.readString(log, StandardCharsets.ISO_8859_1);

@@ -7,13 +7,13 @@ import dev.ensembled.reconciler.observed.Instance.StartPermit;
 import java.util.Optional;
 
 /**
- * The observable state of the slot of a server.
+ * The observable state of a server's slot.
  *
- * @param record the record of the running process, of the last process, or of the process that may not start
+ * @param record the record of the running process, the last process, or the process that is not allowed to start
  * @param phase RUNNING or CRASHED; PENDING until a start was attempted
- * @param reason why it does not run, in one word; empty if it runs
- * @param message the reason for people
- * @param disk the disk state that was found before the server was started, or when it ended
+ * @param reason a one-word reason why the server is not running; empty if it is
+ * @param message a human-readable explanation
+ * @param disk the disk state found before the server started, or when it exited
  */
 public record SlotState(
         Optional<ProcessRecord> record,
@@ -24,10 +24,10 @@ public record SlotState(
         Optional<StartPermit> permit) {
     static final SlotState EMPTY = new SlotState(Optional.empty(), Phase.PENDING, "", "", Disk.FINE, Optional.empty());
 
-    /** The reason of a process that last ended because its heap was full. */
+    /** The reason for a process that exited because its heap was full. */
     static final String OUT_OF_MEMORY = "OutOfMemory";
 
-    /** The problem on which a decision depends. On a laptop no other one is recognized. */
+    /** The problem that decisions take into account. Local mode recognizes only a full heap. */
     public Problem problem() {
         return reason.equals(OUT_OF_MEMORY) ? Problem.HEAP_FULL : Problem.NONE;
     }
@@ -40,12 +40,12 @@ public record SlotState(
         return new SlotState(record, phase, reason, message, disk, Optional.of(how));
     }
 
-    boolean isOf(String uid) {
+    boolean hasUid(String uid) {
         return record.filter(process -> process.uid().equals(uid)).isPresent();
     }
 
-    /** Whether the server checks its disk repeatedly, until the disk is fine or the server has a start permit. */
-    boolean waits() {
+    /** Whether the slot is polling its disk, until the disk is fine or the server has a start permit. */
+    boolean isWaitingForDisk() {
         return phase == Phase.CRASHED && disk != Disk.FINE && !reason.equals(ServerExit.DISK_CORRUPT);
     }
 }

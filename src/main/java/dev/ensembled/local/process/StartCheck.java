@@ -9,12 +9,12 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Decides whether the server of one slot may start: on its own data, or with a start permit. A start permit is valid until the
- * server has data of its own, and the disk is prepared for it once.
+ * Decides whether a slot's server may start, either on its own data or with a start permit. A permit stays valid until
+ * the server has data of its own, and the disk is prepared for it only once.
  */
 record StartCheck(ServerDisk disk, JsonFile file) {
 
-    /** A start permit; {@code used} is true when the disk was prepared for it, or did not have to be prepared. */
+    /** A start permit. {@code used} is true once the disk has been prepared for it, or if no preparation was needed. */
     record IssuedPermit(StartPermit how, List<String> membership, boolean used) {
         IssuedPermit {
             Objects.requireNonNull(how, "how");
@@ -22,14 +22,14 @@ record StartCheck(ServerDisk disk, JsonFile file) {
         }
     }
 
-    /** Whether the server may start, which is so if its disk is fine; otherwise the reason why it may not. */
+    /** The state of the disk, and the reason if that state prevents a start. */
     record Result(Disk disk, String reason) {
         boolean mayStart() {
             return disk == Disk.FINE;
         }
     }
 
-    private static final Result OPEN = new Result(Disk.FINE, "");
+    private static final Result ALLOWED = new Result(Disk.FINE, "");
 
     Optional<StartPermit> permit() throws IOException {
         return file.read(IssuedPermit.class).map(IssuedPermit::how);
@@ -41,32 +41,32 @@ record StartCheck(ServerDisk disk, JsonFile file) {
     }
 
     /**
-     * Records a start permit for a server that runs already and did not need it. Its disk is not changed, now or later,
-     * because the server may be a member by then, and the ensemble depends on its data.
+     * Records a permit for a server that is already running and did not need it. The disk is never touched for this
+     * permit, because the server may have become a member whose data the ensemble depends on.
      */
     void markPermitted(StartPermit how, List<String> membership) throws IOException {
         file.write(new IssuedPermit(how, membership, true));
     }
 
-    void forget() throws IOException {
+    void revokePermit() throws IOException {
         file.delete();
     }
 
     /**
      * Prepares the disk if a start permit requires it, and decides whether the server may start.
      *
-     * @param unreadable whether the server could not read its data when it ran last
+     * @param unreadable whether the server's last process could not read its data
      */
-    Result pass(boolean unreadable) throws IOException {
+    Result prepareStart(boolean unreadable) throws IOException {
         Optional<IssuedPermit> permitted = file.read(IssuedPermit.class);
-        disk.moveLogOfZerosAsideIfAlone();
+        disk.moveZeroFilledLogAsideIfAlone();
         ServerDisk.DiskState found = disk.state();
-        // A server that was removed still has data, which is put aside only for a permit to join.
+        // A removed server still has data. Only a permit to join may move that data aside.
         boolean mayBootstrap = found.disk() == Disk.BLANK && !disk.hasData();
         Optional<IssuedPermit> fresh = permitted
-                .filter(given -> !given.used())
-                .filter(given -> unreadable || found.disk() != Disk.FINE)
-                .filter(given -> switch (given.how()) {
+                .filter(issued -> !issued.used())
+                .filter(issued -> unreadable || found.disk() != Disk.FINE)
+                .filter(issued -> switch (issued.how()) {
                     case BOOTSTRAP -> mayBootstrap;
                     case JOIN -> true;
                     case RESTORE -> found.disk() == Disk.FOREIGN;
@@ -77,41 +77,41 @@ record StartCheck(ServerDisk disk, JsonFile file) {
         if (found.disk() == Disk.FINE) {
             // A server that exits before its first write starts again with the disk that was prepared for its permit.
             if (disk.hasData()) {
-                forget();
+                revokePermit();
             }
             disk.writeIdentity();
-            return OPEN;
+            return ALLOWED;
         }
         return permitted
-                        .filter(given -> given.how() == StartPermit.JOIN && given.used())
-                        .filter(given -> found.disk() == Disk.BLANK)
+                        .filter(issued -> issued.how() == StartPermit.JOIN && issued.used())
+                        .filter(issued -> found.disk() == Disk.BLANK)
                         .isPresent()
                 ? continueJoining(permitted.get(), found)
-                : closed(found);
+                : deny(found);
     }
 
-    private Result use(IssuedPermit given) throws IOException {
-        switch (given.how()) {
-            case BOOTSTRAP -> disk.prepareBootstrap(given.membership());
-            case JOIN -> disk.prepareJoin(given.membership());
-            case RESTORE -> disk.prepareRestored(given.membership());
+    private Result use(IssuedPermit issued) throws IOException {
+        switch (issued.how()) {
+            case BOOTSTRAP -> disk.prepareBootstrap(issued.membership());
+            case JOIN -> disk.prepareJoin(issued.membership());
+            case RESTORE -> disk.prepareRestored(issued.membership());
         }
-        markPermitted(given.how(), given.membership());
-        return OPEN;
+        markPermitted(issued.how(), issued.membership());
+        return ALLOWED;
     }
 
-    /** A restarted learner keeps the data that it has received; no committed membership lists it before it joins. */
-    private Result continueJoining(IssuedPermit given, ServerDisk.DiskState found) throws IOException {
-        if (!disk.isNoMemberYet()) {
-            return closed(found);
+    /** A restarted learner keeps the data that it has received, although no committed membership lists it yet. */
+    private Result continueJoining(IssuedPermit issued, ServerDisk.DiskState found) throws IOException {
+        if (!disk.isLearner()) {
+            return deny(found);
         }
-        disk.seed(given.membership());
+        disk.seed(issued.membership());
         disk.writeIdentity();
-        return OPEN;
+        return ALLOWED;
     }
 
-    private Result closed(ServerDisk.DiskState found) throws IOException {
-        forget();
+    private Result deny(ServerDisk.DiskState found) throws IOException {
+        revokePermit();
         return new Result(found.disk(), found.reason());
     }
 }

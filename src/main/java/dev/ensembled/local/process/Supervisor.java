@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import org.jboss.logging.Logger;
 
 /**
- * Keeps the processes of all ensembles running, as the StatefulSet controller does: it starts servers that should run, and
- * restarts servers that ended. It never stops a server to change it; this is a step of the rollout. Thread-safe.
+ * Keeps the processes of all ensembles running, like the StatefulSet controller: it starts missing servers and restarts
+ * those that exit. It never stops a server to apply a change, which is the job of the rollout. Thread-safe.
  */
 public final class Supervisor implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(Supervisor.class);
@@ -37,18 +37,18 @@ public final class Supervisor implements AutoCloseable {
     private final ScheduledThreadPoolExecutor timer;
 
     /**
-     * A supervisor that has no slots yet.
+     * Creates a supervisor without slots.
      *
      * @param directories the directories of the servers
-     * @param listener called in the supervisor's thread when a process has ended unexpectedly or was started again
+     * @param listener called on the supervisor's thread when a process exits unexpectedly or is restarted
      */
     public Supervisor(Directories directories, Clock clock, ServerCommand command, Consumer<EnsembleId> listener) {
         this.directories = directories;
         this.clock = clock;
         this.command = command;
         this.listener = listener;
-        this.timer = new ScheduledThreadPoolExecutor(1, work -> {
-            Thread thread = new Thread(work, "server-supervisor");
+        this.timer = new ScheduledThreadPoolExecutor(1, task -> {
+            Thread thread = new Thread(task, "server-supervisor");
             thread.setDaemon(true);
             return thread;
         });
@@ -73,7 +73,7 @@ public final class Supervisor implements AutoCloseable {
                 .toList();
     }
 
-    /** Takes over the processes that an earlier daemon left running. */
+    /** Adopts the processes that an earlier daemon left running. */
     public void adopt(EnsembleId ensemble, Optional<ServerConfiguration> applied, SortedMap<Integer, Ports> replicas)
             throws IOException {
         for (Map.Entry<Integer, Ports> replica : replicas.entrySet()) {
@@ -81,7 +81,7 @@ public final class Supervisor implements AutoCloseable {
         }
     }
 
-    /** Keeps a server running for each of these replicas, and starts it with this target whenever it starts from now on. */
+    /** Keeps a server running for each of these replicas, and uses this configuration for all future starts. */
     public void keep(EnsembleId ensemble, ServerConfiguration applied, SortedMap<Integer, Ports> replicas)
             throws IOException {
         for (Map.Entry<Integer, Ports> replica : replicas.entrySet()) {
@@ -103,7 +103,7 @@ public final class Supervisor implements AutoCloseable {
         return true;
     }
 
-    /** Ends the servers of all replicas except the first ones, and removes their slots. The data stays. */
+    /** Stops the servers with ids above {@code replicas}, and removes their slots. The data is kept. */
     public void scaleDown(EnsembleId ensemble, int replicas) throws IOException {
         SortedMap<Integer, ServerSlot> beyond = slots(ensemble).tailMap(replicas + 1);
         beyond.values().forEach(ServerSlot::signalKill);
@@ -123,7 +123,7 @@ public final class Supervisor implements AutoCloseable {
         return true;
     }
 
-    /** Ends the servers of an ensemble. */
+    /** Stops the servers of an ensemble. */
     public void end(EnsembleId ensemble) throws IOException {
         slots(ensemble).values().forEach(ServerSlot::signalKill);
         for (ServerSlot slot : slots(ensemble).values()) {
@@ -131,7 +131,7 @@ public final class Supervisor implements AutoCloseable {
         }
     }
 
-    /** Ends all servers, and continues if a server does not end; the exception names the servers that did not end. */
+    /** Stops all servers, even if some fail to stop. The exception reports those that failed. */
     public void endAll() throws IOException {
         List<IOException> failures = new ArrayList<>();
         slots.values().forEach(servers -> servers.values().forEach(ServerSlot::signalKill));
@@ -178,10 +178,11 @@ public final class Supervisor implements AutoCloseable {
     }
 
     /**
-     * Schedules the next revival of a slot and cancels an earlier one. This is atomic, because a revival may run at once.
+     * Schedules a slot's next start, and cancels the previous one. This must be atomic, because the start may run
+     * immediately.
      */
     private void scheduleStart(EnsembleId ensemble, ServerSlot slot) {
-        slot.due()
+        slot.nextStartDelay()
                 .ifPresent(delay -> scheduledStarts.compute(slot, (key, earlier) -> {
                     if (earlier != null) {
                         earlier.cancel(false);
@@ -197,14 +198,14 @@ public final class Supervisor implements AutoCloseable {
         scheduleStart(ensemble, slot);
     }
 
-    /** Work for the supervisor's own thread. */
-    private interface Work {
+    /** A task for the supervisor's thread. */
+    private interface Task {
         void run() throws IOException;
     }
 
-    private Optional<Future<?>> schedule(Duration delay, Work work) {
+    private Optional<Future<?>> schedule(Duration delay, Task task) {
         try {
-            return Optional.of(timer.schedule(() -> attempt(work), delay.toMillis(), TimeUnit.MILLISECONDS));
+            return Optional.of(timer.schedule(() -> runWithRetry(task), delay.toMillis(), TimeUnit.MILLISECONDS));
         } catch (RejectedExecutionException e) {
             LogEntry.of("process exited after the supervisor was closed")
                     .with(LogKey.REASON, e)
@@ -213,20 +214,20 @@ public final class Supervisor implements AutoCloseable {
         }
     }
 
-    /** Does the work. No caller handles a failure, so the work is tried again, for example when the disk has space again. */
-    private void attempt(Work work) {
+    /** Runs a task, and retries it after a failure such as a full disk, because no caller could handle the failure. */
+    private void runWithRetry(Task task) {
         try {
-            work.run();
+            task.run();
         } catch (IOException | RuntimeException e) {
             LogEntry.of("supervising a server failed, retrying").log(LOG, Logger.Level.ERROR, e);
-            schedule(Duration.ofSeconds(5), work);
+            schedule(Duration.ofSeconds(5), task);
         }
     }
 
-    /** Ends the supervision; the servers continue to run. */
+    /** Stops supervising. The servers keep running. */
     @Override
     public void close() {
-        // Not interrupted: a start in progress is completed, so that its process is recorded.
+        // No interrupt, so that a start in progress completes and its process is recorded.
         timer.shutdown();
         try {
             if (!timer.awaitTermination(2, TimeUnit.SECONDS)) {

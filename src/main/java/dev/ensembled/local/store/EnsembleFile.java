@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The content of the file of an ensemble.
+ * The content of an ensemble's file in the store.
  *
- * @param digest of the spec as it was accepted: the spec has another one after a person edited the file
+ * @param digest the digest of the spec as it was accepted, which reveals manual edits of the file
  */
 record EnsembleFile(
         EnsembleId id, EnsembleSpec spec, long generation, String digest, SourceStatus source, EnsembleStatus status) {
@@ -28,7 +28,7 @@ record EnsembleFile(
         Objects.requireNonNull(digest, "digest");
     }
 
-    /** Returns the content after a spec was accepted. */
+    /** Returns the content to store when a spec is accepted. */
     static EnsembleFile accepting(
             EnsembleId id, EnsembleSpec spec, SourceStatus source, Optional<EnsembleFile> before) {
         String digest = digestOf(spec);

@@ -16,8 +16,8 @@ import java.time.Clock;
 import org.jboss.logging.Logger;
 
 /**
- * The events of the ensembles: the latest of each ensemble in memory, for views, and all events in {@code events.log}, of
- * which the last two megabytes are kept. Thread-safe.
+ * Records the events of the ensembles. The latest events of each ensemble are kept in memory for display, and the last
+ * two megabytes of all events in {@code events.log}. Thread-safe.
  */
 final class EventLog {
     private static final Logger LOG = Logger.getLogger(EventLog.class);

@@ -15,8 +15,8 @@ import java.nio.file.Path;
 import org.jboss.logging.Logger;
 
 /**
- * The rollout history of an ensemble as a file. A file that cannot be read as a history is renamed to
- * {@code NAME.unreadable}, and a new history begins.
+ * Stores an ensemble's rollout history in a file. An invalid file is renamed to {@code NAME.unreadable}, and a new
+ * history is started.
  */
 record HistoryFile(Path path) {
     private static final Logger LOG = Logger.getLogger(HistoryFile.class);

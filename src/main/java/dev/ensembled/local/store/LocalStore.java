@@ -31,9 +31,9 @@ import java.util.stream.Collectors;
 import org.jboss.logging.Logger;
 
 /**
- * The store as a directory: a file for each ensemble in {@code DIR/store}. Each write replaces a file atomically, so that
- * a crash at any time leaves the old content or the new content. A file that a person edited counts as edited until the
- * next spec is accepted; a file that cannot be read is reported and left alone. Thread-safe.
+ * Stores each ensemble as a file in {@code DIR/store}. Files are replaced atomically, so a crash leaves either the old
+ * or the new content. A manually edited file counts as edited until the next spec is accepted. An unreadable file is
+ * reported and left unchanged. Thread-safe.
  */
 public final class LocalStore implements EnsembleStore {
     private static final Logger LOG = Logger.getLogger(LocalStore.class);
@@ -43,14 +43,14 @@ public final class LocalStore implements EnsembleStore {
     private final EventLog events;
     private volatile Consumer<EnsembleId> listener = id -> {};
 
-    /** The store in a state directory, which is created if it does not exist. */
+    /** Opens the store in a state directory, which is created if necessary. */
     public LocalStore(Path dir, Clock clock) {
         this.files = new StoreFiles(dir.resolve("store"));
         this.requests = new RequestFiles(dir.resolve("requests"));
         this.events = new EventLog(dir.resolve("events.log"), new RecentEvents(inMemory), clock);
     }
 
-    /** Sets the listener that is called for each ensemble whose spec is accepted or removed because of a commit. */
+    /** Sets the listener that is called whenever a commit changes or removes an ensemble's spec. */
     public void listen(Consumer<EnsembleId> newListener) {
         listener = newListener;
     }
@@ -97,7 +97,7 @@ public final class LocalStore implements EnsembleStore {
         return stored.ensemble(requests.of(stored.id()));
     }
 
-    /** The requests of people, which the command line makes. */
+    /** The user requests, which the CLI writes. */
     public RequestFiles requests() {
         return requests;
     }
@@ -123,8 +123,7 @@ public final class LocalStore implements EnsembleStore {
     @Override
     public synchronized void remove(EnsembleId id, SourceStatus source) {
         try {
-            // Renamed instead of deleted: after a kill, the next daemon knows that it was removed, and ends its
-            // servers.
+            // Renamed instead of deleted, so that if this daemon is killed, the next one still stops the servers.
             Files.move(
                     files.of(id),
                     files.removal(id),
@@ -143,13 +142,14 @@ public final class LocalStore implements EnsembleStore {
     }
 
     /**
-     * The ensembles that were removed, until {@link #forget}; their servers have to be ended. A lost file removes nothing.
+     * The removed ensembles whose servers must be stopped, until {@link #forget} is called. A lost file does not count
+     * as a removal.
      */
     public synchronized Set<EnsembleId> removed() {
         return files.removed().stream().map(StoreFiles::idOf).collect(Collectors.toSet());
     }
 
-    /** Forgets an ensemble whose servers have ended after its removal. */
+    /** Forgets a removed ensemble once its servers have stopped. */
     public synchronized void forget(EnsembleId id) {
         deleteRemoval(id);
     }
@@ -198,7 +198,7 @@ public final class LocalStore implements EnsembleStore {
         }
     }
 
-    /** Reads a file. A copy of a file under another name is an error, because it does not describe the other ensemble. */
+    /** Reads a file, and rejects it if its name does not match the ensemble inside, as with a renamed copy. */
     private Optional<EnsembleFile> read(Path file) throws IOException {
         Optional<EnsembleFile> stored = StoreFiles.json(file).read(EnsembleFile.class);
         if (stored.isPresent() && !file.equals(files.of(stored.get().id()))) {

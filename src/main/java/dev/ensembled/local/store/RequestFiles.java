@@ -13,8 +13,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The requests of people as files: {@code DIR/NAMESPACE.NAME/REQUEST} contains the value of a request, such as the
- * annotation of that name does in a cluster. A file is replaced atomically; different processes may write at the same time.
+ * Stores user requests as files. {@code DIR/NAMESPACE.NAME/REQUEST} holds the value that the annotation of the same
+ * name holds in a cluster. Files are replaced atomically, and several processes may write concurrently.
  */
 public record RequestFiles(Path directory) {
     private static final int MAX_BYTES = 4096;
@@ -27,7 +27,8 @@ public record RequestFiles(Path directory) {
     /**
      * The value of a request; empty if there is none.
      *
-     * @throws RetryLaterException if the file cannot be read: an unreadable pause must not end the pause
+     * @throws RetryLaterException if the file cannot be read, so that an unreadable pause request does not resume a
+     *     rollout
      */
     public Optional<String> value(EnsembleId id, String request) {
         try (InputStream in = Files.newInputStream(file(id, request))) {
@@ -40,7 +41,7 @@ public record RequestFiles(Path directory) {
         }
     }
 
-    /** Makes a request, or replaces it. */
+    /** Creates or replaces a request. */
     public void set(EnsembleId id, String request, String value) throws IOException {
         Path file = file(id, request);
         Files.createDirectories(file.getParent());
@@ -52,7 +53,9 @@ public record RequestFiles(Path directory) {
         Files.deleteIfExists(file(id, request));
     }
 
-    /** Withdraws all requests of an ensemble that is removed, so that the next one of that name begins without any. */
+    /**
+     * Withdraws all requests of a removed ensemble, so that a new ensemble with the same name does not inherit them.
+     */
     void withdrawAll(EnsembleId id) throws IOException {
         for (String request : Requests.ALL) {
             withdraw(id, request);

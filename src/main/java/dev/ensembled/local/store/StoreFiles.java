@@ -15,17 +15,17 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The files of the store: {@code NAMESPACE.NAME.json} for each ensemble with its rollout history in
- * {@code NAMESPACE.NAME.history}, and {@code NAMESPACE.NAME.removed} after it was removed. A namespace contains no dots, so
- * two ensembles never share a file.
+ * The file layout of the store. Each ensemble has {@code NAMESPACE.NAME.json}, its rollout history in {@code
+ * NAMESPACE.NAME.history}, and {@code NAMESPACE.NAME.removed} after its removal. A namespace contains no dots, so two
+ * ensembles never share a file.
  */
 record StoreFiles(Path directory) {
     static final String REMEDY =
             "Restore it from a backup, or delete it; after a deletion the spec is accepted from Git again, and the servers keep"
                     + " running";
 
-    /** In bytes, larger than any history: no more of a file is read into memory. */
-    private static final int LARGEST_HISTORY = 4 * History.MAX_BYTES;
+    /** Limits how much of a history file is read into memory. Larger than any valid history. */
+    private static final int MAX_HISTORY_BYTES = 4 * History.MAX_BYTES;
 
     private static final String STORED = ".json";
     private static final String REMOVED = ".removed";
@@ -44,13 +44,13 @@ record StoreFiles(Path directory) {
     }
 
     /**
-     * The history in a file.
+     * Reads a history file.
      *
      * @throws NoSuchFileException if the file does not exist
      */
     static History readHistory(Path file) throws IOException, UnreadableHistoryException {
         try (InputStream content = Files.newInputStream(file)) {
-            return HistoryText.read(new String(content.readNBytes(LARGEST_HISTORY + 1), StandardCharsets.UTF_8));
+            return HistoryText.read(new String(content.readNBytes(MAX_HISTORY_BYTES + 1), StandardCharsets.UTF_8));
         }
     }
 
@@ -66,7 +66,7 @@ record StoreFiles(Path directory) {
         return list(REMOVED);
     }
 
-    /** The ensemble to which a file belongs, by the file name. */
+    /** Derives the id of the ensemble from a file name. */
     static EnsembleId idOf(Path file) {
         String name = file.getFileName().toString();
         int dot = name.indexOf('.');

@@ -17,24 +17,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The store of a state directory for a process beside the daemon, such as a command: it changes no file. The specs are trees,
- * because to load their model takes longer than all else that a command does. Thread-safe.
+ * Reads the store from a process other than the daemon, such as a CLI command. Specs are returned as JSON trees,
+ * because loading the model classes would take longer than the rest of the command. Thread-safe.
  */
 public final class StoreReader {
     private final StoreFiles files;
     private final RequestFiles requests;
 
-    /** A reader of a state directory. */
     public StoreReader(Path dir) {
         this.files = new StoreFiles(dir.resolve("store"));
         this.requests = new RequestFiles(dir.resolve("requests"));
     }
 
     /**
-     * Returns the resource of each ensemble as a cluster would store it. Its spec may break our rules if a person edited the file.
+     * Returns each ensemble's resource in the form that a cluster stores. The spec may be invalid if the file was
+     * edited manually.
      *
-     * @throws IOException if a file cannot be read, or does not describe its ensemble; the message names the file, and says
-     *     what to do
+     * @throws IOException if a file is unreadable or describes a different ensemble; the message names the file and
+     *     says what to do
      */
     public List<ObjectNode> list() throws IOException {
         List<ObjectNode> found = new ArrayList<>();
@@ -48,9 +48,9 @@ public final class StoreReader {
     }
 
     /**
-     * Returns what the rollouts of an ensemble did; an empty history if nothing is recorded.
+     * Returns an ensemble's rollout history, which is empty if nothing is recorded.
      *
-     * @throws IOException if it cannot be read
+     * @throws IOException if the history cannot be read
      */
     public History history(EnsembleId id) throws IOException {
         Path file = files.history(id);
@@ -64,7 +64,7 @@ public final class StoreReader {
         }
     }
 
-    /** The requests of people, which the command line makes. */
+    /** The user requests, which the CLI writes. */
     public RequestFiles requests() {
         return requests;
     }

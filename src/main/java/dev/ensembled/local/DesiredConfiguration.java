@@ -21,13 +21,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** The configuration with which the servers of an ensemble should run. */
-record WantedConfiguration(LocalSecrets secrets, ServerCertificates certificates, UserSecrets users) {
+/** Computes the desired configuration of an ensemble's servers. */
+record DesiredConfiguration(LocalSecrets secrets, ServerCertificates certificates, UserSecrets users) {
 
     /** Differs from every digest, so that a configuration without a password is outdated. */
     private static final String NO_DIGEST = "to be generated";
 
-    /** Checks the Secrets that the spec asks for, and writes what servers read of them. */
+    /** Validates the Secrets that the spec refers to, and writes the files that the servers need from them. */
     Outcome ensureSecrets(Desired desired, Optional<AppliedConfiguration> applied, Supervisor supervisor) {
         return users.check(desired)
                 .and(certificates.ensure(
@@ -35,9 +35,10 @@ record WantedConfiguration(LocalSecrets secrets, ServerCertificates certificates
     }
 
     /**
-     * Returns the configuration for servers that start now: TLS between the servers is turned on and off in several rolls.
+     * Returns the configuration for servers that start now. It may be an intermediate one, because turning quorum TLS
+     * on or off takes several rolling restarts.
      *
-     * @param superUser the password of the super user; empty if it has not been made yet
+     * @param superUser the password of the super user; empty if it has not been generated yet
      */
     ServerConfiguration now(
             Desired desired,
@@ -56,7 +57,7 @@ record WantedConfiguration(LocalSecrets secrets, ServerCertificates certificates
         return of(desired, superUser, mode);
     }
 
-    /** Returns the configuration that servers have in the end. */
+    /** Returns the configuration that the servers have once all rolling restarts are done. */
     ServerConfiguration last(Desired desired, Optional<SuperPassword> superUser) {
         return of(desired, superUser, QuorumTls.of(desired.spec()));
     }
@@ -65,15 +66,18 @@ record WantedConfiguration(LocalSecrets secrets, ServerCertificates certificates
         ObjectNames names = ObjectNames.of(desired);
         ServerTls tls =
                 certificates.withCertificates(desired, ServerTls.of(desired).withQuorum(mode));
-        Function<CertificateUse, String> stores = use ->
-                secrets.written(desired.id().namespace(), names.stores(use)).toString();
-        SaslUsers wanted = users.of(desired, superUser.map(SuperPassword::text).orElse(""), Optional.empty());
+        Function<CertificateUse, String> stores =
+                use -> secrets.generatedDirectory(desired.id().namespace(), names.stores(use))
+                        .toString();
+        SaslUsers saslUsers =
+                users.of(desired, superUser.map(SuperPassword::text).orElse(""), Optional.empty());
         Map<String, String> passwords = new TreeMap<>(users.passwords(desired));
-        if (wanted.used()) {
+        if (saslUsers.used()) {
             superUser.ifPresent(password -> passwords.put(SaslUsers.ENSEMBLED, password.login()));
         }
         String superDigest =
                 superUser.map(password -> "super:" + password.digest()).orElse(NO_DIGEST);
-        return ServerConfiguration.of(desired, superDigest, Security.of(tls, tls.settings(stores), wanted, passwords));
+        return ServerConfiguration.of(
+                desired, superDigest, Security.of(tls, tls.settings(stores), saslUsers, passwords));
     }
 }
