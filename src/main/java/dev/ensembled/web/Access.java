@@ -6,13 +6,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Who may read what, given that there is no login: clients that reach the loopback address may read everything; in a
- * cluster, that requires the permission to forward a port of the pod. Other machines get only the probe results, and the
- * endpoints that require a token, unless the settings open the rest to them. Pure.
+ * Decides who may read what. Reading needs no login: clients that reach the loopback address may read everything, which
+ * in a cluster requires permission to port-forward to the pod. Remote clients get only the probe results and the
+ * endpoints that require a token, unless the settings allow more. Pure.
  *
- * @param network whether other machines may read everything
- * @param metrics whether other machines may read the metrics, whatever the name by which they address this server
- * @param hosts names of this server besides localhost and addresses
+ * @param network whether remote clients may read everything
+ * @param metrics whether remote clients may read the metrics, under any host name
+ * @param hosts the host names of this server, in addition to localhost and IP addresses
  */
 record Access(boolean network, boolean metrics, Set<String> hosts) {
     /** What to do with a request. */
@@ -21,9 +21,9 @@ record Access(boolean network, boolean metrics, Set<String> hosts) {
         /** Answer only whether the daemon is up. */
         PROBE,
         FOR_LOOPBACK_ONLY,
-        /** A foreign page whose host name resolves to this server (DNS rebinding), or a name that is not configured. */
+        /** The host name is not configured, which may indicate DNS rebinding. */
         UNKNOWN_HOST,
-        /** A foreign page makes a browser send this request. */
+        /** A cross-origin request from a browser. */
         OTHER_SITE
     }
 
@@ -31,16 +31,16 @@ record Access(boolean network, boolean metrics, Set<String> hosts) {
     private static final String AUTHENTICATED = "/api/v1/";
     private static final String METRICS = "/metrics";
     private static final Set<String> PROBE_NAMES = Set.of("live", "ready", "started");
-    private static final Set<String> OWN_NAMES = Set.of("localhost", "127.0.0.1", "[::1]");
+    private static final Set<String> LOCAL_NAMES = Set.of("localhost", "127.0.0.1", "[::1]");
     private static final Pattern AUTHORITY = Pattern.compile("(\\[[0-9a-f:.]+]|[^:\\[\\]]+)(:[0-9]*)?");
     private static final Pattern ADDRESS = Pattern.compile("[0-9]{1,3}(\\.[0-9]{1,3}){3}|\\[[0-9a-f:.]+]");
 
     /**
      * The parts of a request that matter for access.
      *
-     * @param loopback whether it came to the loopback address
-     * @param host the name by which the client addresses the server, with a port; empty if the client sends none
-     * @param origin the origin of the page that sent the request; empty if no page did
+     * @param loopback whether the request arrived on the loopback address
+     * @param host the Host header, including the port; empty if the client sent none
+     * @param origin the Origin header; empty if the client sent none
      */
     record Request(boolean loopback, String method, String path, String host, String origin) {
 
@@ -50,7 +50,7 @@ record Access(boolean network, boolean metrics, Set<String> hosts) {
             return PROBE_NAMES.contains(name) ? name : "";
         }
 
-        /** Whether the endpoint itself requires a token, which a browser does not add to a request of a foreign page. */
+        /** Whether the endpoint itself requires a token, which browsers do not add to cross-site requests. */
         boolean authenticated() {
             return path.startsWith(AUTHENTICATED);
         }
@@ -61,7 +61,7 @@ record Access(boolean network, boolean metrics, Set<String> hosts) {
                     : !origin.equalsIgnoreCase("http://" + host) && !origin.equalsIgnoreCase("https://" + host);
         }
 
-        /** A form of a page: every browser names the origin of that page. Programs use the API. */
+        /** Browsers always send an Origin header with a form post. Other clients use the API. */
         private boolean isForm() {
             return method.equals("POST") && !path.startsWith("/api/");
         }
@@ -76,20 +76,20 @@ record Access(boolean network, boolean metrics, Set<String> hosts) {
         if (!request.loopback() && !network) {
             return request.probe().isEmpty() ? Verdict.FOR_LOOPBACK_ONLY : Verdict.PROBE;
         }
-        if (!knows(request)) {
+        if (!isKnownHost(request)) {
             return Verdict.UNKNOWN_HOST;
         }
         return request.fromOtherSite() ? Verdict.OTHER_SITE : Verdict.SERVE;
     }
 
-    /** An address is always known, because a foreign page cannot make it resolve to this server, as it can with a name. */
-    private boolean knows(Request request) {
+    /** An IP address is safe to accept, because DNS rebinding needs a host name. */
+    private boolean isKnownHost(Request request) {
         Matcher authority = AUTHORITY.matcher(request.host().toLowerCase(Locale.ROOT));
         if (!authority.matches()) {
             return false;
         }
         String name = authority.group(1);
-        return OWN_NAMES.contains(name)
+        return LOCAL_NAMES.contains(name)
                 || hosts.stream().anyMatch(name::equalsIgnoreCase)
                 || (!request.loopback() && ADDRESS.matcher(name).matches());
     }

@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The client of one request to the API, and what it may do; each namespace is asked for once.
+ * The authenticated client of one API request. Its permission is checked once per namespace, and cached.
  *
  * <p>Confined to one thread.
  */
 final class ApiUser {
     private static final String SCHEME = "Bearer ";
-    private static final int LONGEST_TOKEN = 8 * 1024;
+    private static final int MAX_TOKEN_LENGTH = 8 * 1024;
 
     private final Logins.Reader reader;
     private final Map<String, Boolean> readable = new HashMap<>();
@@ -28,14 +28,14 @@ final class ApiUser {
     /**
      * Authenticates a client.
      *
-     * @param authorization the header; null if there is none
-     * @param loopback whether the request came to the loopback address
-     * @throws WebApplicationException with status 401 if the client is unknown, or 503 if that cannot be decided now
+     * @param authorization the Authorization header; null if there is none
+     * @param loopback whether the request arrived on the loopback address
+     * @throws WebApplicationException with status 401 if the client is unknown, or 503 if authentication is unavailable
      */
     static ApiUser of(Logins logins, String authorization, boolean loopback) {
         Optional<Logins.Reader> reader = authorization == null
-                ? Optional.of(loopback).filter(Boolean::booleanValue).flatMap(here -> logins.onThisMachine())
-                : token(authorization).flatMap(token -> answered(() -> logins.reader(token)));
+                ? Optional.of(loopback).filter(Boolean::booleanValue).flatMap(ignored -> logins.onThisMachine())
+                : token(authorization).flatMap(token -> orUnavailable(() -> logins.reader(token)));
         return new ApiUser(reader.orElseThrow(() -> failure(
                 Response.Status.UNAUTHORIZED,
                 authorization == null
@@ -45,24 +45,24 @@ final class ApiUser {
 
     private static Optional<String> token(String authorization) {
         boolean bearer = authorization.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
-                && authorization.length() <= LONGEST_TOKEN;
+                && authorization.length() <= MAX_TOKEN_LENGTH;
         return bearer
                 ? Optional.of(authorization.substring(SCHEME.length()).strip()).filter(token -> !token.isEmpty())
                 : Optional.empty();
     }
 
     /** Whether the client may read the ensembles of a namespace. */
-    boolean reads(String namespace) {
-        return readable.computeIfAbsent(namespace, name -> answered(() -> reader.mayRead(name)));
+    boolean mayRead(String namespace) {
+        return readable.computeIfAbsent(namespace, name -> orUnavailable(() -> reader.mayRead(name)));
     }
 
-    private interface Question<T> {
-        T ask();
+    private interface Lookup<T> {
+        T run();
     }
 
-    private static <T> T answered(Question<T> question) {
+    private static <T> T orUnavailable(Lookup<T> lookup) {
         try {
-            return question.ask();
+            return lookup.run();
         } catch (TargetException e) {
             throw failure(Response.Status.SERVICE_UNAVAILABLE, e.getMessage());
         }

@@ -21,35 +21,35 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Numbers that increase when what a page shows has changed; the number of a page is all that its client has to know. They begin
- * at the time of the start, so that a client of an earlier process notices that too. Thread-safe.
+ * Keeps a version number for each page of the web UI, which increases whenever the page's content changes. Versions are
+ * seeded with the start time, so that clients also notice a restart of the daemon. Thread-safe.
  */
 @Singleton
 public class Changes implements Driver.Listener {
     private final Sources sources;
     private final RecentEvents events;
     private final AtomicLong counter = new AtomicLong(System.currentTimeMillis());
-    private final Map<EnsembleId, Seen> ensembles = new ConcurrentHashMap<>();
+    private final Map<EnsembleId, PageContent> ensembles = new ConcurrentHashMap<>();
     private final AtomicLong overview = new AtomicLong(counter.get());
     private final Object sourcesLock = new Object();
     private List<GitState> states = List.of();
     private List<SourceView> shownSources = List.of();
-    private long sourcesNumber = counter.get();
+    private long sourcesVersion = counter.get();
 
     Changes(Sources sources, RecentEvents events) {
         this.sources = sources;
         this.events = events;
     }
 
-    /** What the page of an ensemble shows, and the number since which it does. */
-    private record Seen(
+    /** The content of an ensemble's page, and the version at which it last changed. */
+    private record PageContent(
             EnsembleRow row,
             Optional<EnsembleStatus> status,
             Optional<History> history,
             Optional<Requests> requests,
             List<RecentEvents.Published> events,
-            long number) {
-        boolean shows(Seen other) {
+            long version) {
+        boolean hasSameContent(PageContent other) {
             return row.equals(other.row)
                     && status.equals(other.status)
                     && history.equals(other.history)
@@ -57,27 +57,27 @@ public class Changes implements Driver.Listener {
                     && events.equals(other.events);
         }
 
-        boolean rolls() {
+        boolean isRollingOut() {
             return history.flatMap(History::newest).map(RecordedCommit::done).isEmpty();
         }
     }
 
     @Override
     public void seen(EnsembleId id, ReconcileResult latest) {
-        Seen now = new Seen(
+        PageContent now = new PageContent(
                 EnsembleRow.of(id, latest),
                 latest.result().map(ReconcileCycle.Result::status),
                 latest.result().map(ReconcileCycle.Result::history),
                 latest.result().map(result -> result.ensemble().requests()),
                 events.of(id),
                 counter.incrementAndGet());
-        Seen before = ensembles.get(id);
-        if (before != null && before.shows(now)) {
+        PageContent before = ensembles.get(id);
+        if (before != null && before.hasSameContent(now)) {
             return;
         }
         ensembles.put(id, now);
-        if (before == null || !before.row().equals(now.row()) || before.rolls() || now.rolls()) {
-            overview.set(now.number());
+        if (before == null || !before.row().equals(now.row()) || before.isRollingOut() || now.isRollingOut()) {
+            overview.set(now.version());
         }
     }
 
@@ -88,37 +88,37 @@ public class Changes implements Driver.Listener {
         }
     }
 
-    /** The number of the page of one ensemble; 0 if there is no such ensemble. */
+    /** The version of an ensemble's page; 0 if there is no such ensemble. */
     long ofEnsemble(EnsembleId id) {
-        Seen seen = ensembles.get(id);
-        return seen == null ? 0 : seen.number();
+        PageContent content = ensembles.get(id);
+        return content == null ? 0 : content.version();
     }
 
-    /** The number of the page of the sources, which changes with each fetch. */
+    /** The version of the sources page, which changes with each fetch. */
     long ofSources() {
         synchronized (sourcesLock) {
-            look();
-            return sourcesNumber;
+            pollSources();
+            return sourcesVersion;
         }
     }
 
-    /** The number of the overview, which shows no times of fetches. */
+    /** The version of the overview, which does not show fetch times. */
     long ofOverview() {
         synchronized (sourcesLock) {
-            look();
+            pollSources();
         }
         return overview.get();
     }
 
-    /** The sources report no changes, but their states are replaced as a whole. */
-    private void look() {
+    /** Polls the sources, which publish no change events but replace their state as a whole. */
+    private void pollSources() {
         Map<String, GitState> now = sources.states();
         List<GitState> current = List.copyOf(now.values());
         if (isSame(current)) {
             return;
         }
         states = current;
-        sourcesNumber = counter.incrementAndGet();
+        sourcesVersion = counter.incrementAndGet();
         List<SourceView> shown =
                 SourceView.of(now).stream().map(SourceView::withoutTimes).toList();
         if (!shown.equals(shownSources)) {
@@ -127,7 +127,7 @@ public class Changes implements Driver.Listener {
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // Large records: another object is a change
+    @SuppressWarnings("ReferenceEquality") // The records are large, so a new instance counts as a change
     private boolean isSame(List<GitState> current) {
         if (current.size() != states.size()) {
             return false;

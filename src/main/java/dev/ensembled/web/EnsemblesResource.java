@@ -23,7 +23,7 @@ public class EnsemblesResource {
     /**
      * One ensemble.
      *
-     * @param failure why it cannot be observed; null if it can
+     * @param failure why the ensemble cannot be observed; null if it can
      * @param status null before the first observation
      */
     public record Entry(EnsembleId id, String failure, EnsembleStatus status) {

@@ -18,18 +18,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**
- * Server-sent events that say when a page has changed, and nothing about what it shows. Changes are looked for twice a second, so
- * that any number of them in between is one event; a client that reads slowly misses looks, and nothing is kept for it.
+ * Server-sent events that signal that a page has changed, without carrying its content. Versions are polled twice a
+ * second, which coalesces bursts of changes. Nothing is buffered for a slow client.
  *
- * <p>The browser then fetches the page again, so there is one way to render it, and a missed event costs nothing.
+ * <p>The browser reacts by fetching the page again, so there is only one rendering path, and a missed event is
+ * harmless.
  */
 @Path("/events")
 public class EventStream {
-    private static final int MOST_CLIENTS = 200;
-    private static final Duration LOOK = Duration.ofMillis(500);
+    private static final int MAX_CLIENTS = 200;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-    /** Connections without traffic are closed after 10 s (quarkus.http.idle-timeout). */
-    private static final int LOOKS_PER_HEARTBEAT = 8;
+    /** Idle connections are closed after 10 s (quarkus.http.idle-timeout). */
+    private static final int POLLS_PER_HEARTBEAT = 8;
 
     private final Changes changes;
     private final AtomicInteger clients = new AtomicInteger();
@@ -39,11 +40,11 @@ public class EventStream {
     }
 
     /**
-     * Returns an event with the number of a page at once, when it has changed, and otherwise every four seconds, by which a client
-     * knows that the connection works. 503 if there are too many clients.
+     * Streams a page's version: immediately, on each change, and otherwise every four seconds as a heartbeat. Responds
+     * with 503 if there are too many clients.
      *
-     * @param ensemble the ensemble whose page is meant, as {@code namespace/name}; otherwise the overview
-     * @param sources whether the page of the sources is meant
+     * @param ensemble selects an ensemble's page, as {@code namespace/name}; the default is the overview
+     * @param sources selects the sources page
      */
     @GET
     @Produces(MediaType.SERVER_SENT_EVENTS)
@@ -53,24 +54,24 @@ public class EventStream {
             @Context Sse sse,
             @Context RoutingContext connection) {
         LongSupplier page = page(ensemble, sources);
-        if (clients.incrementAndGet() > MOST_CLIENTS) {
+        if (clients.incrementAndGet() > MAX_CLIENTS) {
             clients.decrementAndGet();
             throw new WebApplicationException(Response.Status.SERVICE_UNAVAILABLE);
         }
-        // However the connection ends, also before the first event
+        // Runs however the connection closes, even before the first event
         connection.addEndHandler(ended -> clients.decrementAndGet());
-        Due due = new Due();
+        Throttle throttle = new Throttle();
         return Multi.createFrom()
                 .ticks()
-                .every(LOOK)
+                .every(POLL_INTERVAL)
                 .onOverflow()
                 .drop()
                 .map(tick -> page.getAsLong())
                 .select()
-                .where(due::isDue)
-                .map(number -> sse.newEventBuilder()
+                .where(throttle::isDue)
+                .map(version -> sse.newEventBuilder()
                         .name("page")
-                        .data(Long.toString(number))
+                        .data(Long.toString(version))
                         .build());
     }
 
@@ -83,17 +84,17 @@ public class EventStream {
         return sources ? changes::ofSources : changes::ofOverview;
     }
 
-    /** Which looks become events. Used by one subscription. */
-    private static final class Due {
+    /** Decides which polls produce an event. Each subscription has its own instance. */
+    private static final class Throttle {
         private long last = -1;
-        private int quiet;
+        private int pollsSinceEvent;
 
-        boolean isDue(long number) {
-            quiet++;
-            boolean due = number != last || quiet >= LOOKS_PER_HEARTBEAT;
+        boolean isDue(long version) {
+            pollsSinceEvent++;
+            boolean due = version != last || pollsSinceEvent >= POLLS_PER_HEARTBEAT;
             if (due) {
-                last = number;
-                quiet = 0;
+                last = version;
+                pollsSinceEvent = 0;
             }
             return due;
         }

@@ -7,8 +7,8 @@ import jakarta.ws.rs.core.Response;
 import java.util.Map;
 
 /**
- * Accepts the hint that there may be a new commit in any source. It is only a hint: it contains nothing about the commit, and several
- * hints have the effect of one.
+ * Triggers a fetch of all Git sources. The request carries no information about a commit, and repeated requests are
+ * coalesced.
  */
 @Path("/api/fetch")
 public class FetchHint {

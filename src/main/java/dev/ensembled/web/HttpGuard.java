@@ -17,16 +17,16 @@ import java.net.UnknownHostException;
 import java.util.Optional;
 import java.util.Set;
 
-/** Handles every HTTP request before the endpoints do: decides by {@link Access}, and sets the security headers. */
+/** Filters every HTTP request before it reaches an endpoint: enforces {@link Access}, and sets the security headers. */
 @ApplicationScoped
 public class HttpGuard {
-    private static final int BEFORE_ALL_OTHERS = 1_000_000;
+    private static final int HIGHEST_PRIORITY = 1_000_000;
     private static final int OK = 200;
     private static final int FORBIDDEN = 403;
     private static final int TOO_LARGE = 413;
     private static final int UNAVAILABLE = 503;
 
-    /** The only endpoint that reads a larger body, after it has authenticated the client. */
+    /** The only endpoint that accepts a larger body, which it reads only after authenticating the client. */
     private static final String PLAN = "/api/v1/plan";
 
     private static final int MAX_BODY = 16 * 1024;
@@ -43,15 +43,15 @@ public class HttpGuard {
     }
 
     void register(@Observes Filters filters) {
-        filters.register(this::handle, BEFORE_ALL_OTHERS);
+        filters.register(this::handle, HIGHEST_PRIORITY);
     }
 
     private void handle(RoutingContext context) {
         context.addHeadersEndHandler(
                 sent -> SecurityHeaders.set(context.response().headers()));
         Access.Request request = request(context);
-        if (!request.path().equals(PLAN) && mayExceed(context.request())) {
-            answer(
+        if (!request.path().equals(PLAN) && mayExceedBodyLimit(context.request())) {
+            respond(
                     context,
                     TOO_LARGE,
                     "The body of this request may have at most " + MAX_BODY + " bytes, and needs a"
@@ -63,17 +63,17 @@ public class HttpGuard {
             case PROBE ->
                 probe(request.probe())
                         .subscribe()
-                        .with(outcome -> answer(context, outcome), failure -> answer(context, false));
+                        .with(outcome -> respond(context, outcome), failure -> respond(context, false));
             case FOR_LOOPBACK_ONLY ->
-                refuse(
+                reject(
                         context,
                         "Available on the loopback address only: use kubectl port-forward deployment/ensembled 8080, or set"
                                 + " ENSEMBLED_WEB_NETWORK=true.");
             case UNKNOWN_HOST ->
-                refuse(
+                reject(
                         context,
                         "Unknown host name in the request: use localhost, or add the host name to ENSEMBLED_WEB_HOSTS.");
-            case OTHER_SITE -> refuse(context, "Cross-origin requests are not allowed.");
+            case OTHER_SITE -> reject(context, "Cross-origin requests are not allowed.");
             default -> throw new IllegalStateException("unexpected verdict");
         }
     }
@@ -83,7 +83,7 @@ public class HttpGuard {
         return new Access.Request(
                 isLoopback(request.localAddress()),
                 request.method().name(),
-                // As the endpoints are found: without dot segments
+                // The path that routing uses, with dot segments resolved
                 context.normalizedPath(),
                 Optional.ofNullable(request.authority())
                         .map(HostAndPort::toString)
@@ -108,32 +108,32 @@ public class HttpGuard {
                     case "ready" -> health.getReadinessAsync();
                     default -> health.getStartupAsync();
                 };
-        return outcome.map(one -> !one.isDown());
+        return outcome.map(result -> !result.isDown());
     }
 
-    /** Answers in the format of the health endpoints, without the details of the checks. */
-    private static void answer(RoutingContext context, boolean up) {
+    /** Responds in the format of the health endpoints, but without the details of the checks. */
+    private static void respond(RoutingContext context, boolean up) {
         context.response()
                 .setStatusCode(up ? OK : UNAVAILABLE)
                 .putHeader("Content-Type", "application/json; charset=UTF-8")
                 .end("{\"status\": \"" + (up ? "UP" : "DOWN") + "\"}\n");
     }
 
-    private static boolean mayExceed(HttpServerRequest request) {
+    private static boolean mayExceedBodyLimit(HttpServerRequest request) {
         String length = request.getHeader("Content-Length");
         return length == null
                 ? request.getHeader("Transfer-Encoding") != null
                 : !length.matches("[0-9]{1,5}") || Integer.parseInt(length) > MAX_BODY;
     }
 
-    private static void refuse(RoutingContext context, String why) {
-        answer(context, FORBIDDEN, why);
+    private static void reject(RoutingContext context, String message) {
+        respond(context, FORBIDDEN, message);
     }
 
-    private static void answer(RoutingContext context, int status, String why) {
+    private static void respond(RoutingContext context, int status, String message) {
         context.response()
                 .setStatusCode(status)
                 .putHeader("Content-Type", "text/plain; charset=UTF-8")
-                .end(why + "\n");
+                .end(message + "\n");
     }
 }

@@ -50,10 +50,10 @@ public class LoginPages {
     }
 
     /**
-     * Returns the form.
+     * Returns the login form.
      *
-     * @param back the page that is shown after the login
-     * @param error what the OpenID provider answered instead of a login; not shown, since any link can have it
+     * @param back the page to show after the login
+     * @param error the error that the OpenID provider returned; never displayed, because any link could set it
      */
     @GET
     @Path("login")
@@ -66,7 +66,10 @@ public class LoginPages {
                 error == null ? "" : "The OpenID provider rejected the login: try again, or ask for access");
     }
 
-    /** Begins a session and shows the page from which the person came; the form again if the token is not accepted. */
+    /**
+     * Starts a session and redirects to the page that the user came from. Shows the form again if the token is
+     * rejected.
+     */
     @POST
     @Path("login")
     @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
@@ -76,10 +79,10 @@ public class LoginPages {
     }
 
     /**
-     * Begins a session for the owner of a token.
+     * Starts a session for the owner of a token.
      *
-     * @param path of this login, where the form is shown again if the token is not accepted
-     * @param next makes the answer if it is
+     * @param path the path of this login, where the form is shown again if the token is rejected
+     * @param next builds the response after a successful login
      */
     Response begin(
             HttpServerRequest request,
@@ -88,9 +91,8 @@ public class LoginPages {
             String back,
             Supplier<Response.ResponseBuilder> next) {
         try {
-            if (!isPrivate(request)) {
-                throw new TargetException(
-                        "Not accepted without TLS: the token was readable on its way. Revoke it", null);
+            if (!isSecureConnection(request)) {
+                throw new TargetException("Not accepted without TLS: the token was sent unencrypted. Revoke it", null);
             }
             LoginSession session = visitors.login(request, token);
             visitors.of(request).ifPresent(visitors::logout);
@@ -118,23 +120,23 @@ public class LoginPages {
                 .data("back", back)
                 .data("problem", problem)
                 .data("oidc", oidc)
-                .data("encrypted", isPrivate(request))
+                .data("encrypted", isSecureConnection(request))
                 .data("command", logins.tokenCommand())
                 .render();
     }
 
-    /** The target is relative, since a proxy may add a prefix to all paths. */
+    /** Redirects to a relative target, since a proxy may add a prefix to all paths. */
     static Response.ResponseBuilder seeOther(String target) {
         return Response.status(Response.Status.SEE_OTHER).header("Location", target);
     }
 
-    /** Only a page of this server. */
+    /** Returns the target only if it is a page of this server, to prevent open redirects. */
     static String page(String back) {
         return back != null && PAGE.matcher(back).matches() ? back : "";
     }
 
-    /** Browsers send this header on encrypted connections and to their own machine only, whatever proxies are in between. */
-    private static boolean isPrivate(HttpServerRequest request) {
+    /** Browsers send Sec-Fetch-Site only over TLS or to localhost, whatever proxies are in between. */
+    private static boolean isSecureConnection(HttpServerRequest request) {
         return HttpGuard.isLoopback(request.localAddress()) || request.getHeader("Sec-Fetch-Site") != null;
     }
 }

@@ -13,7 +13,10 @@ import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 
-/** Login with the token that an OpenID provider issues to the person: Quarkus sends the person there before it calls this. */
+/**
+ * Logs a user in with the ID token of an OpenID provider. Quarkus redirects the user to the provider before it calls
+ * this resource.
+ */
 @Path("/login/oidc")
 @Produces(MediaType.TEXT_HTML)
 public class OidcLogin {
@@ -30,18 +33,19 @@ public class OidcLogin {
     }
 
     /**
-     * Begins a session.
+     * Starts a session.
      *
-     * @param back the page that is shown after the login
+     * @param back the page to show after the login
      */
     @GET
     @Authenticated
     public Response login(@Context HttpServerRequest request, @QueryParam("back") String back) {
         String idToken = provider.getIdToken().getRawToken();
-        // The session keeps the token in memory: without this, the browser would have it too
+        // Our session keeps the token in memory, so remove the browser's copy
         provider.logout().await().indefinitely();
         String next = PageFrame.root(PATH) + LoginPages.page(back);
-        // Browsers send no strict cookie while they follow redirects from another site: a page of our own leads on
+        // Browsers omit SameSite=Strict cookies in redirects that began on another site, so forward from a page of our
+        // own
         return pages.begin(request, idToken, PATH, back, () -> Response.ok(
                         loggedIn.data("next", next).render())
                 .header("Refresh", "0; url=" + next));

@@ -10,7 +10,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Instant;
 import java.util.Optional;
 
-/** What all pages have around their content. */
+/** Supplies the data for the layout that all pages share. */
 @ApplicationScoped
 public class PageFrame {
     private final Leadership leadership;
@@ -20,10 +20,10 @@ public class PageFrame {
     }
 
     /**
-     * Returns a template with the data of the frame.
+     * Returns a template with the layout's data filled in.
      *
-     * @param path of the page, without a leading slash
-     * @param events the address of the events, relative to the overview; empty if the page never changes
+     * @param path the path of the page, without a leading slash
+     * @param events the URL of the event stream, relative to the overview; empty if the page never changes
      */
     TemplateInstance around(
             Template template, String path, String events, Optional<LoginSession> session, Instant now) {
@@ -33,7 +33,8 @@ public class PageFrame {
                 .data("now", now)
                 .data(
                         "visitor",
-                        session.map(one -> new Visitor(SafeText.of(one.person().name()), one.formToken()))
+                        session.map(login ->
+                                        new Visitor(SafeText.of(login.person().name()), login.formToken()))
                                 .orElse(null))
                 .data(
                         "leader",
@@ -42,7 +43,9 @@ public class PageFrame {
                                 : leadership.leader().map(SafeText::of).orElse(""));
     }
 
-    /** The overview, relative to a page: a proxy may add a prefix to all paths. */
+    /**
+     * The relative URL from a page to the overview. Links are relative because a proxy may add a prefix to all paths.
+     */
     static String root(String path) {
         return "../".repeat((int) path.chars().filter(each -> each == '/').count());
     }

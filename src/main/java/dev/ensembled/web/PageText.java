@@ -5,12 +5,12 @@ import io.quarkus.qute.TemplateExtension;
 import java.time.Instant;
 import java.util.Optional;
 
-/** What templates write that is no property of what they show. */
+/** Formatting helpers for the templates. */
 @TemplateExtension
 public final class PageText {
     private PageText() {}
 
-    /** The time from {@code since}, in RFC 3339, until now, as page.js writes it too. */
+    /** Formats the time elapsed since an RFC 3339 timestamp, the same way as page.js. */
     public static String age(String since, Instant now) {
         return Age.of(Optional.of(Instant.parse(since)), now);
     }

@@ -34,7 +34,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 
-/** The pages for people. They show what the daemon holds in memory, and so ask no server of anything. */
+/** The pages of the web UI. They render what the daemon holds in memory, without querying any server. */
 @Path("/")
 @Produces(MediaType.TEXT_HTML)
 public class Pages {
@@ -76,7 +76,7 @@ public class Pages {
         this.missing = missing;
     }
 
-    /** Returns the overview: what is rolled out now, and the ensembles that match. */
+    /** Returns the overview: the active rollouts, and the ensembles that match the filter. */
     @GET
     public String overview(
             @Context HttpServerRequest request,
@@ -86,31 +86,31 @@ public class Pages {
         Instant now = clock.instant();
         SortedMap<EnsembleId, ReconcileResult> latest = driver.latestResults();
         List<EnsembleRow> rows = latest.entrySet().stream()
-                .map(one -> EnsembleRow.of(one.getKey(), one.getValue()))
+                .map(entry -> EnsembleRow.of(entry.getKey(), entry.getValue()))
                 .toList();
         List<EnsembleView> rolls = latest.entrySet().stream()
-                .flatMap(one -> EnsembleView.roll(one.getKey(), one.getValue(), commandOptions(), now).stream())
+                .flatMap(entry -> EnsembleView.roll(entry.getKey(), entry.getValue(), commandOptions(), now).stream())
                 .limit(Overview.MOST_ROLLS)
                 .toList();
         Overview shown =
                 Overview.of(Overview.Query.of(text, state, page), rows, rolls, SourceView.of(sources.states()));
         return frame.around(overview, "", "events", visitors.of(request), now)
                 .data("page", shown)
-                .data("troubles", troubles())
+                .data("troubles", problems())
                 .render();
     }
 
-    /** Returns why the daemon does nothing, or does nothing in some namespaces. */
-    private List<String> troubles() {
-        Stream<String> refused = daemon.refusedNamespaces().entrySet().stream()
-                .map(one -> "Nothing is done in namespace " + one.getKey() + ", which the daemon may not read: "
-                        + one.getValue());
-        return Stream.concat(daemon.problem().map(why -> "The daemon is not ready: " + why).stream(), refused)
+    /** Returns the reasons why the daemon is inactive, entirely or in some namespaces. */
+    private List<String> problems() {
+        Stream<String> forbidden = daemon.refusedNamespaces().entrySet().stream()
+                .map(entry -> "Nothing is done in namespace " + entry.getKey() + ", which the daemon may not read: "
+                        + entry.getValue());
+        return Stream.concat(daemon.problem().map(reason -> "The daemon is not ready: " + reason).stream(), forbidden)
                 .map(SafeText::of)
                 .toList();
     }
 
-    /** Returns the page of one ensemble; 404 with a page that says so if there is none. */
+    /** Returns the page of one ensemble, or a 404 page if it does not exist. */
     @GET
     @Path("ensembles/{namespace}/{name}")
     public Response ensemble(
@@ -140,12 +140,12 @@ public class Pages {
                 .build();
     }
 
-    /** The options by which commands find the ensembles of this daemon, after the name of an ensemble; may be empty. */
+    /** The CLI options that select this daemon, to append after an ensemble's name; may be empty. */
     private String commandOptions() {
         return isLocal() ? " --local --dir " + settings.local().dir() : "";
     }
 
-    /** The command that shows all events of an ensemble that are kept. */
+    /** The command that shows all retained events of an ensemble. */
     private String eventsCommand(EnsembleId id) {
         return isLocal()
                 ? "grep " + id + " " + settings.local().dir().resolve("events.log")

@@ -31,11 +31,14 @@ import java.io.InputStream;
 import java.util.NoSuchElementException;
 import java.util.concurrent.Semaphore;
 
-/** The plan of files that are not pushed yet. It changes nothing, and requires the right to read the ensembles. */
+/**
+ * Computes the plan for files that are not pushed yet. It changes nothing, and requires permission to read the
+ * ensembles.
+ */
 @Path("/api/v1/plan")
 public class PlanResource {
-    /** Each plan may ask the servers of many ensembles. */
-    private static final int AT_ONCE = 2;
+    /** Limited, because each plan may query the servers of many ensembles. */
+    private static final int MAX_CONCURRENT_PLANS = 2;
 
     private static final int MAX_DEPTH = 10;
 
@@ -50,7 +53,7 @@ public class PlanResource {
     private final DaemonState daemon;
     private final Logins logins;
     private final Planner planner;
-    private final Semaphore free = new Semaphore(AT_ONCE);
+    private final Semaphore permits = new Semaphore(MAX_CONCURRENT_PLANS);
 
     PlanResource(DaemonState daemon, Logins logins, Planner planner) {
         this.daemon = daemon;
@@ -59,8 +62,8 @@ public class PlanResource {
     }
 
     /**
-     * Answers with the plan; 400 if the request is no plan request, 401 without a valid token, 413 if it exceeds a limit,
-     * 429 while other plans are being made, and 503 if the platform cannot be reached.
+     * Returns the plan. Responds with 400 for a malformed request, 401 without a valid token, 413 if the request
+     * exceeds a limit, 429 while too many plans are running, and 503 if the platform is unreachable.
      */
     @POST
     @Consumes(MediaType.APPLICATION_JSON)
@@ -73,13 +76,14 @@ public class PlanResource {
         }
         ApiUser user = ApiUser.of(
                 logins, authorization, HttpGuard.isLoopback(context.request().localAddress()));
-        if (!free.tryAcquire()) {
-            throw ApiUser.failure(Status.TOO_MANY_REQUESTS, "other plans are being made: try again in a few seconds");
+        if (!permits.tryAcquire()) {
+            throw ApiUser.failure(
+                    Status.TOO_MANY_REQUESTS, "too many plans are in progress: try again in a few seconds");
         }
         try {
             PlanRequest request = parsed(body);
             keepOpenUntilAnswered(context);
-            return planner.plan(request, user::reads);
+            return planner.plan(request, user::mayRead);
         } catch (Planner.RequestTooLargeException e) {
             throw ApiUser.failure(Status.REQUEST_ENTITY_TOO_LARGE, e.getMessage());
         } catch (Planner.UnknownSourceException e) {
@@ -87,13 +91,13 @@ public class PlanResource {
         } catch (RetryLaterException e) {
             throw ApiUser.failure(Status.SERVICE_UNAVAILABLE, e.getMessage());
         } finally {
-            free.release();
+            permits.release();
         }
     }
 
     /**
-     * Exempts a connection from {@code quarkus.http.idle-timeout}, which is meant for clients that keep the daemon waiting. Vert.x has
-     * no setting for one request, and bytes that are sent to keep the connection busy would fix the status before it is known.
+     * Exempts a connection from {@code quarkus.http.idle-timeout}, which is meant for slow clients. Vert.x has no
+     * per-request setting, and sending keep-alive bytes would commit the response status before it is known.
      */
     private static void keepOpenUntilAnswered(RoutingContext context) {
         ChannelHandlerContext connection = ((ConnectionBase) context.request().connection()).channelHandlerContext();

@@ -27,7 +27,10 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 
-/** The buttons on the page of an ensemble: each makes the request that the command of its name makes, with the rights of the person. */
+/**
+ * Handles the buttons on an ensemble's page. Each makes the same request as the CLI command of that name, with the
+ * user's own permissions.
+ */
 @Path("/")
 @Produces(MediaType.TEXT_HTML)
 public class RequestForms {
@@ -44,14 +47,14 @@ public class RequestForms {
 
     /** The fields of a form. */
     public static final class Form {
-        /** Shows that the form is from this session. */
+        /** The CSRF token of the session. */
         @FormParam("form")
         String token;
 
         @FormParam("action")
         String action;
 
-        /** What the request was about when the person saw it. */
+        /** The state that the user saw when the form was rendered. */
         @FormParam("about")
         String about;
 
@@ -59,18 +62,18 @@ public class RequestForms {
         String reason;
     }
 
-    /** A request that was not made. */
-    private static final class RefusedException extends Exception {
+    /** Thrown when a submitted form is rejected. */
+    private static final class FormRejectedException extends Exception {
         private static final long serialVersionUID = 1;
         private final Status status;
 
-        RefusedException(Status status, String message) {
+        FormRejectedException(Status status, String message) {
             super(message);
             this.status = status;
         }
     }
 
-    /** Makes a request and shows the page of the ensemble again; a page that says why if it was not made. */
+    /** Makes a request and redirects to the ensemble's page, or returns an error page. */
     @POST
     @Path("ensembles/{namespace}/{name}")
     @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
@@ -82,26 +85,26 @@ public class RequestForms {
         EnsembleId id = new EnsembleId(namespace, name);
         Optional<LoginSession> session = visitors.of(request);
         try {
-            LoginSession visitor = session.orElseThrow(
-                    () -> new RefusedException(Status.UNAUTHORIZED, "You are not logged in any more: log in again"));
-            visitor.done(id, make(visitor, id, form), clock.instant());
+            LoginSession visitor = session.orElseThrow(() ->
+                    new FormRejectedException(Status.UNAUTHORIZED, "You are not logged in any more: log in again"));
+            visitor.done(id, submit(visitor, id, form), clock.instant());
             return LoginPages.seeOther(name).build();
-        } catch (RefusedException e) {
+        } catch (FormRejectedException e) {
             return refused(id, session, e.status, e.getMessage());
         } catch (TargetException e) {
             return refused(id, session, Status.CONFLICT, e.getMessage());
         }
     }
 
-    private String make(LoginSession visitor, EnsembleId id, Form form) throws RefusedException {
+    private String submit(LoginSession visitor, EnsembleId id, Form form) throws FormRejectedException {
         if (!visitor.sent(form.token)) {
-            throw new RefusedException(
+            throw new FormRejectedException(
                     Status.FORBIDDEN, "The form is from an earlier session: use the one that is shown now");
         }
         Action action = Action.named(form.action)
-                .orElseThrow(() -> new RefusedException(Status.BAD_REQUEST, "There is no such request"));
+                .orElseThrow(() -> new FormRejectedException(Status.BAD_REQUEST, "There is no such request"));
         if (!visitor.person().mayRequest(id)) {
-            throw new RefusedException(
+            throw new FormRejectedException(
                     Status.FORBIDDEN,
                     visitor.person().name() + " may not make requests for " + id
                             + ": ask for RBAC permission to patch zookeeperensembles in the namespace "
@@ -111,7 +114,7 @@ public class RequestForms {
         EnsembleResource current = ensembles.get(id.name());
         String about = action.about(current);
         if (!about.equals(Objects.requireNonNullElse(form.about, ""))) {
-            throw new RefusedException(
+            throw new FormRejectedException(
                     Status.CONFLICT,
                     "It has changed since you saw it: the request was about " + form.about
                             + ", and now it would be about " + about + ". Look at the ensemble again");
@@ -120,12 +123,12 @@ public class RequestForms {
                 new RolloutRequests(ensembles, clock), current, Objects.requireNonNullElse(form.reason, ""));
     }
 
-    private Response refused(EnsembleId id, Optional<LoginSession> session, Status status, String why) {
+    private Response refused(EnsembleId id, Optional<LoginSession> session, Status status, String reason) {
         Instant now = clock.instant();
         return Response.status(status)
                 .entity(frame.around(refused, "ensembles/" + id, "", session, now)
                         .data("id", SafeText.of(id.toString()))
-                        .data("why", SafeText.of(why))
+                        .data("why", SafeText.of(reason))
                         .render())
                 .build();
     }

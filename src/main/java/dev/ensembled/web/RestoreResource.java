@@ -25,7 +25,10 @@ import jakarta.ws.rs.core.StreamingOutput;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Brings back a part of a backup. It requires the right to change the ensemble: the client annotates it first. */
+/**
+ * Restores a subtree from a backup. This requires permission to modify the ensemble, which the client proves by
+ * annotating it first.
+ */
 @Path("/api/v1/restore")
 public class RestoreResource {
     private static final ObjectMapper JSON = new JsonMapper();
@@ -41,8 +44,8 @@ public class RestoreResource {
     }
 
     /**
-     * Answers with {@link SubtreeReport}s, a line for each, of which the last one is the result; 400 if the request is none, 401
-     * without a valid token, and 403 until the annotation that permits it can be read.
+     * Streams one {@link SubtreeReport} per line, the last of which is the result. Responds with 400 for a malformed
+     * request, 401 without a valid token, and 403 until the daemon sees the annotation that permits the restore.
      */
     @POST
     @Consumes(MediaType.APPLICATION_JSON)
@@ -54,9 +57,9 @@ public class RestoreResource {
                     Status.SERVICE_UNAVAILABLE, "the configuration of the daemon is invalid: see its readiness");
         }
         ApiUser.of(logins, authorization, HttpGuard.isLoopback(request.localAddress()));
-        SubtreeRequest wanted = parsed(body);
+        SubtreeRequest subtree = parsed(body);
         try {
-            if (!restores.isPermitted(wanted)) {
+            if (!restores.isPermitted(subtree)) {
                 throw ApiUser.failure(
                         Status.FORBIDDEN, "the annotation ensembled.dev/restore-path does not permit this request");
             }
@@ -67,9 +70,9 @@ public class RestoreResource {
         }
         return out -> {
             try (out) {
-                new RestoreReports(restores, wanted).write(out);
+                new RestoreReports(restores, subtree).write(out);
             } catch (IOException e) {
-                // The client is away: the restore has ended, and nobody reads why
+                // The client disconnected, so the restore has stopped and there is nobody to report to
                 return;
             }
         };
@@ -85,7 +88,7 @@ public class RestoreResource {
         } catch (JacksonException e) {
             throw ApiUser.failure(
                     Status.BAD_REQUEST,
-                    "the body is no request for a restore: " + SafeText.of(e.getOriginalMessage())
+                    "the body is not a restore request: " + SafeText.of(e.getOriginalMessage())
                             + "; use a client of the same version as the daemon");
         } catch (IOException e) {
             throw ApiUser.failure(Status.BAD_REQUEST, "the body cannot be read: " + SafeText.of(e.getMessage()));

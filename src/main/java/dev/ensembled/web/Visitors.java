@@ -18,14 +18,14 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Knows the people who are logged in by the cookie of their browser. Thread-safe. */
+/** Identifies logged-in users by their session cookie. Thread-safe. */
 @ApplicationScoped
 public class Visitors {
-    /** From one address; through a forwarded port, all people have the same one. */
+    /** The login rate limit for each client address. All users of a port-forward share one address. */
     private static final Rate ATTEMPTS = new Rate(10, Duration.ofSeconds(10));
 
-    private static final int LONGEST_TOKEN = 12 * 1024;
-    private static final long SWEEP = Duration.ofMinutes(1).toMillis();
+    private static final int MAX_TOKEN_LENGTH = 12 * 1024;
+    private static final long SWEEP_INTERVAL_MILLIS = Duration.ofMinutes(1).toMillis();
 
     private final Logins logins;
     private final Sessions sessions = new Sessions(Clock.systemUTC());
@@ -36,22 +36,22 @@ public class Visitors {
     }
 
     void start(@Observes StartupEvent event, Vertx vertx) {
-        vertx.setPeriodic(SWEEP, timer -> sessions.endOld());
+        vertx.setPeriodic(SWEEP_INTERVAL_MILLIS, timer -> sessions.endOld());
     }
 
     /** Returns the session of the browser that sent a request. */
     Optional<LoginSession> of(HttpServerRequest request) {
-        // A page that updates itself sends "empty": it must not keep the session of a person who has left
-        boolean byPerson = !"empty".equals(request.getHeader("Sec-Fetch-Dest"));
+        // Automatic page refreshes send "empty", and must not keep an idle user's session alive
+        boolean userInitiated = !"empty".equals(request.getHeader("Sec-Fetch-Dest"));
         return Optional.ofNullable(request.getCookie(cookieName(request)))
                 .map(Cookie::getValue)
-                .flatMap(id -> sessions.find(id, byPerson));
+                .flatMap(id -> sessions.find(id, userInitiated));
     }
 
     /**
-     * Begins a session for the owner of a token.
+     * Starts a session for the owner of a token.
      *
-     * @throws TargetException if the token is not valid, or cannot be checked now
+     * @throws TargetException if the token is invalid, or cannot be checked now
      */
     LoginSession login(HttpServerRequest request, String token) {
         Duration wait = attempts.take(request.remoteAddress().hostAddress());
@@ -60,7 +60,7 @@ public class Visitors {
         }
         return Optional.ofNullable(token)
                 .map(String::strip)
-                .filter(text -> !text.isEmpty() && text.length() <= LONGEST_TOKEN)
+                .filter(text -> !text.isEmpty() && text.length() <= MAX_TOKEN_LENGTH)
                 .filter(text -> text.chars().allMatch(each -> each > ' ' && each < 0x7f))
                 .flatMap(logins::login)
                 .map(sessions::begin)
@@ -72,7 +72,7 @@ public class Visitors {
         sessions.end(session);
     }
 
-    /** Returns the cookie by which the browser is known again; an expired one without a session. */
+    /** Returns the session cookie, or an expired cookie if there is no session. */
     static NewCookie cookie(HttpServerRequest request, Optional<LoginSession> session) {
         String origin = Optional.ofNullable(request.getHeader("Origin")).orElse("");
         NewCookie.Builder cookie = new NewCookie.Builder(cookieName(request))
@@ -80,12 +80,15 @@ public class Visitors {
                 .path("/")
                 .httpOnly(true)
                 .sameSite(NewCookie.SameSite.STRICT)
-                // A login from another machine has TLS, which a request without an origin does not show
+                // Remote logins always use TLS, even if the request has no Origin header to show it
                 .secure(origin.startsWith("https://") || !HttpGuard.isLoopback(request.localAddress()));
         return session.isPresent() ? cookie.build() : cookie.maxAge(0).build();
     }
 
-    /** Browsers send cookies to all ports of a host, and several daemons may be reached by forwarded ports. */
+    /**
+     * Includes the port, because browsers share cookies across the ports of a host, and several daemons may be
+     * port-forwarded.
+     */
     private static String cookieName(HttpServerRequest request) {
         int port =
                 Optional.ofNullable(request.authority()).map(HostAndPort::port).orElse(-1);

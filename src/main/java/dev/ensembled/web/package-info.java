@@ -1,2 +1,2 @@
-/** The pages for people, the API and the fetch hint, over HTTP, and the access check for every request. */
+/** The HTTP server: the web UI, the API, the fetch trigger, and the access check for every request. */
 package dev.ensembled.web;

@@ -3,14 +3,14 @@ package dev.ensembled.web.health;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** What the daemon knows about itself as a whole. */
+/** The overall state of the daemon. */
 public interface DaemonState {
-    /** Whether anything runs besides the endpoints; not with an invalid configuration. */
+    /** Whether the daemon is running. With an invalid configuration, only the HTTP endpoints are. */
     boolean runs();
 
-    /** Returns why this replica can neither lead nor follow; empty if it can. */
+    /** Returns why this replica can be neither active nor standby; empty if it is ready. */
     Optional<String> problem();
 
-    /** Returns the namespaces that the daemon may not read, with the reason: it does nothing there. */
+    /** Returns the namespaces that the daemon skips because it may not read them, each with the reason. */
     SortedMap<String, String> refusedNamespaces();
 }

@@ -31,8 +31,8 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 
 /**
- * One wellness check for all ensembles, which is shown as one per ensemble. It reads the results of all ensembles at one
- * time: the registry for dynamic checks must not be changed during a read, and ensembles are added at any time.
+ * A single wellness check for all ensembles, which the response presents as one check per ensemble. Separate dynamic
+ * checks would not work: their registry must not change during a read, and ensembles are added at any time.
  */
 @Wellness
 @ApplicationScoped
@@ -46,18 +46,18 @@ public class EnsembleChecks implements HealthCheck, HealthContentFilter {
         this.driver = driver;
     }
 
-    /** Returns a response whose data are the responses of the ensembles, as JSON, by their names. */
+    /** Returns a response whose data holds each ensemble's own response as JSON, by name. */
     @Override
     public HealthCheckResponse call() {
         HealthCheckResponseBuilder all = HealthCheckResponse.named(NAME);
-        boolean well = true;
+        boolean healthy = true;
         for (Map.Entry<EnsembleId, ReconcileResult> latest :
                 driver.latestResults().entrySet()) {
-            HealthCheckResponse one = check(latest.getKey(), Optional.of(latest.getValue()));
-            well &= one.getStatus() == HealthCheckResponse.Status.UP;
-            all.withData(one.getName(), json(one).toString());
+            HealthCheckResponse entry = check(latest.getKey(), Optional.of(latest.getValue()));
+            healthy &= entry.getStatus() == HealthCheckResponse.Status.UP;
+            all.withData(entry.getName(), json(entry).toString());
         }
-        return all.status(well).build();
+        return all.status(healthy).build();
     }
 
     private static JsonObject json(HealthCheckResponse response) {
@@ -78,17 +78,17 @@ public class EnsembleChecks implements HealthCheck, HealthContentFilter {
         JsonArrayBuilder checks = Json.createArrayBuilder();
         payload.getJsonArray("checks").stream()
                 .map(JsonValue::asJsonObject)
-                .flatMap(EnsembleChecks::spread)
+                .flatMap(EnsembleChecks::expand)
                 .forEach(checks::add);
         return Json.createObjectBuilder(payload).add("checks", checks).build();
     }
 
-    private static Stream<JsonObject> spread(JsonObject check) {
+    private static Stream<JsonObject> expand(JsonObject check) {
         if (!NAME.equals(check.getString("name", ""))) {
             return Stream.of(check);
         }
         return check.containsKey(DATA)
-                ? check.getJsonObject(DATA).values().stream().map(one -> parse(((JsonString) one).getString()))
+                ? check.getJsonObject(DATA).values().stream().map(entry -> parse(((JsonString) entry).getString()))
                 : Stream.empty();
     }
 
@@ -102,7 +102,10 @@ public class EnsembleChecks implements HealthCheck, HealthContentFilter {
         return "ensemble " + id;
     }
 
-    /** Returns down if clients are not served without a stop, a person must act, a vital sign has a finding, or the ensemble cannot be observed. */
+    /**
+     * Returns DOWN if the ensemble is unavailable without being stopped, requires user action, has a finding, or cannot
+     * be observed.
+     */
     public static HealthCheckResponse check(EnsembleId id, Optional<ReconcileResult> latest) {
         HealthCheckResponseBuilder response = HealthCheckResponse.named(checkId(id));
         if (latest.isEmpty()) {
@@ -124,11 +127,14 @@ public class EnsembleChecks implements HealthCheck, HealthContentFilter {
             response.withData("since", latest.get().since().toString());
         }
         return response.status(succeeds
-                        && latest.get().result().filter(EnsembleChecks::isWell).isPresent())
+                        && latest.get()
+                                .result()
+                                .filter(EnsembleChecks::isHealthy)
+                                .isPresent())
                 .build();
     }
 
-    private static boolean isWell(ReconcileCycle.Result result) {
+    private static boolean isHealthy(ReconcileCycle.Result result) {
         return (result.status().isTrue("Available") || result.status().expectsOutage())
                 && !result.stalled()
                 && VitalSign.findingsIn(result.status()).isEmpty();

@@ -9,7 +9,7 @@ import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 
-/** Checks whether the last request to the forge of each source succeeded; no ensemble depends on it. */
+/** Checks whether the last request to each source's Git provider succeeded. A failure affects no ensemble. */
 @Wellness
 public class ForgeCheck implements HealthCheck {
     private final Sources sources;

@@ -14,7 +14,7 @@ import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 /** Checks for each source whether the last fetch succeeded, the store accepted the commit, and every file in it is valid. */
 @Wellness
 public class GitCheck implements HealthCheck {
-    private static final int SHOWN = 20;
+    private static final int MAX_LISTED = 20;
 
     private final Leadership leadership;
     private final Sources sources;
@@ -45,7 +45,7 @@ public class GitCheck implements HealthCheck {
         return response.status(all).build();
     }
 
-    /** Adds data of one source; if there are several, their names distinguish the keys. */
+    /** Adds the data of one source. If there are several sources, the keys are prefixed with the source's name. */
     private record Report(HealthCheckResponseBuilder response, String prefix) {
         Report withData(String key, String value) {
             response.withData(prefix + key, value);
@@ -53,16 +53,16 @@ public class GitCheck implements HealthCheck {
         }
     }
 
-    /** Adds what is in the repository and not in force, without being an error. */
-    private static void information(Report response, GitState git) {
+    /** Adds the unsynced ensembles and the warnings, which do not fail the check. */
+    private static void addWarnings(Report response, GitState git) {
         List<String> unsynced = git.unsyncedEnsembles();
-        for (int i = 0; i < Math.min(unsynced.size(), SHOWN); i++) {
+        for (int i = 0; i < Math.min(unsynced.size(), MAX_LISTED); i++) {
             response.withData("ensemble-" + (i + 1), SafeText.of(unsynced.get(i)));
         }
-        for (int i = 0; i < Math.min(git.notes().size(), SHOWN); i++) {
+        for (int i = 0; i < Math.min(git.notes().size(), MAX_LISTED); i++) {
             response.withData("note-" + (i + 1), SafeText.of(git.notes().get(i)));
         }
-        if (git.notes().size() > SHOWN) {
+        if (git.notes().size() > MAX_LISTED) {
             response.withData("notes", Integer.toString(git.notes().size()));
         }
     }
@@ -75,24 +75,24 @@ public class GitCheck implements HealthCheck {
         git.fetchFailure().or(git::storeFailure).ifPresent(failure -> response.withData("what", failure.what())
                 .withData("since", failure.since().toString())
                 .withData("do", failure.toDo()));
-        violations(response, git);
-        information(response, git);
+        addViolations(response, git);
+        addWarnings(response, git);
         boolean failed = git.fetchFailure().or(git::storeFailure).isPresent();
         return !failed && git.violations().isEmpty();
     }
 
-    /** Adds only the first violations, because any client may read this endpoint, and often. */
-    private static void violations(Report response, GitState git) {
+    /** Adds only the first validation errors, because any client may poll this endpoint. */
+    private static void addViolations(Report response, GitState git) {
         int all = git.violations().size();
-        for (int i = 0; i < Math.min(all, SHOWN); i++) {
+        for (int i = 0; i < Math.min(all, MAX_LISTED); i++) {
             response.withData("violation-" + (i + 1), git.violations().get(i).toString());
         }
-        if (all > SHOWN) {
+        if (all > MAX_LISTED) {
             long files =
                     git.files().stream().filter(file -> file.violations() > 0).count();
             response.withData(
                     "more-violations",
-                    (all - SHOWN) + " more; " + files
+                    (all - MAX_LISTED) + " more; " + files
                             + " files have validation errors: run \"ensembled validate\" to list all");
         }
     }

@@ -6,7 +6,9 @@ import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 
-/** Checks whether the daemon may read each of its namespaces; the ensembles of the others do not depend on it. */
+/**
+ * Checks whether the daemon may read each of its namespaces. A failure does not affect ensembles in other namespaces.
+ */
 @Wellness
 public class NamespaceCheck implements HealthCheck {
     private final DaemonState daemon;

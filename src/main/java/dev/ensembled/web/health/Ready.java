@@ -8,8 +8,8 @@ import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 import org.eclipse.microprofile.health.Readiness;
 
 /**
- * Checks whether this replica may act, or could take over: its configuration is valid, the platform can be reached, and a leader
- * renews its lease.
+ * Checks whether this replica is active or could take over: its configuration is valid, the platform is reachable, and
+ * the leader election lease is being renewed.
  */
 @Readiness
 public class Ready implements HealthCheck {

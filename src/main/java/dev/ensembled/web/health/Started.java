@@ -4,7 +4,7 @@ import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Startup;
 
-/** Up as soon as anybody can ask: the port is opened after the daemon was started. */
+/** Always up, because the port is opened only after the daemon has started. */
 @Startup
 public class Started implements HealthCheck {
     @Override

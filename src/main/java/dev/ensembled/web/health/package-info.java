@@ -1,2 +1,2 @@
-/** The health endpoints at {@code /q/health}, for probes and people. */
+/** The health endpoints at {@code /q/health}. */
 package dev.ensembled.web.health;

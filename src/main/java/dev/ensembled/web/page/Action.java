@@ -9,9 +9,9 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What a button requests; it has the name of the command that requests the same. */
+/** The requests that buttons can make. Each is named after the equivalent CLI command. */
 public enum Action {
-    RECONCILE("Reconcile now", "Goes ahead, although no maintenance window is open") {
+    RECONCILE("Reconcile now", "Rolls out now, even if no maintenance window is open") {
         @Override
         public String request(RolloutRequests requests, EnsembleResource ensemble, String reason) {
             return requests.reconcileNow(ensemble);
@@ -25,7 +25,7 @@ public enum Action {
 
         @Override
         public String about(ReportedEnsemble ensemble) {
-            return present(ensemble);
+            return currentPause(ensemble);
         }
     },
     RESUME("Resume", "Ends the pause") {
@@ -36,7 +36,7 @@ public enum Action {
 
         @Override
         public String about(ReportedEnsemble ensemble) {
-            return present(ensemble);
+            return currentPause(ensemble);
         }
     },
     APPROVE("Approve all restarts", "For this generation of the spec only: the next change needs another approval") {
@@ -65,12 +65,12 @@ public enum Action {
         this.effect = effect;
     }
 
-    /** A pause that another person has begun meanwhile must be neither replaced nor ended. */
-    private static String present(ReportedEnsemble ensemble) {
+    /** Identifies the current pause, so that a stale form cannot replace or lift someone else's pause. */
+    private static String currentPause(ReportedEnsemble ensemble) {
         return ensemble.requests().paused().map(SafeText::of).orElse("no pause");
     }
 
-    /** Returns the action of this key; empty for any other text. */
+    /** Returns the action with this key; empty if there is none. */
     public static Optional<Action> named(String key) {
         return Arrays.stream(values())
                 .filter(action -> action.key().equals(key))
@@ -78,13 +78,15 @@ public enum Action {
     }
 
     /**
-     * Makes the request; returns what was done.
+     * Makes the request, and returns a description of what was done.
      *
-     * @param reason for a pause
+     * @param reason the reason for a pause; ignored by other actions
      */
     public abstract String request(RolloutRequests requests, EnsembleResource ensemble, String reason);
 
-    /** What the request is about, which must be the same when it is made as when the person saw it; empty if it is about nothing else. */
+    /**
+     * The state that the request depends on, which must not have changed since the user saw it; empty if there is none.
+     */
     public String about(ReportedEnsemble ensemble) {
         return "";
     }

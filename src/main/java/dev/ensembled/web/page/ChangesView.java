@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The fields of the spec that a commit changed.
+ * The spec fields that a commit changed.
  *
- * @param more how many further fields changed
+ * @param more the number of changed fields that are not listed
  */
 public record ChangesView(List<Field> fields, int more) {
 
-    /** A field with its values; empty if it had, or has, none. */
+    /** A field with its old and new value. A value is empty if the field was unset. */
     public record Field(String path, String before, String after) {
         static Field of(FieldChange change) {
             return new Field(SafeText.of(change.path()), text(change.before()), text(change.after()));
@@ -25,7 +25,7 @@ public record ChangesView(List<Field> fields, int more) {
         }
     }
 
-    /** Returns the changes of a commit; empty if they are not known, or it changed no field. */
+    /** Returns the changes of a commit; empty if they are unknown, or no field changed. */
     static Optional<ChangesView> of(RecordedCommit commit) {
         return Optional.ofNullable(commit.changes())
                 .filter(changes -> !changes.fields().isEmpty())

@@ -8,25 +8,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The buttons on the page of an ensemble, for a person who may make requests.
+ * The buttons on an ensemble's page, for a user who may make requests.
  *
- * @param gate opens the closed gate; null if no request does
- * @param others are always possible
- * @param outcome what the person's last request did, or why there are no buttons; may be empty
+ * @param gate the button that opens the closed gate; null if no request opens it
+ * @param others the remaining buttons
+ * @param outcome the result of the user's last request, or the reason why there are no buttons; may be empty
  */
 public record Controls(Button gate, List<Button> others, String outcome) {
-    /** For a person who is not logged in. */
+    /** The controls for a user who is not logged in. */
     public static final Controls NONE = note("");
 
-    /** No buttons, and why. */
-    public static Controls note(String why) {
-        return new Controls(null, List.of(), why);
+    /** Returns a message in place of the buttons. */
+    public static Controls note(String message) {
+        return new Controls(null, List.of(), message);
     }
 
     /**
      * A button with its form.
      *
-     * @param about what the request is about, as the person sees it
+     * @param about the state that the user saw; see {@link Action#about}
      */
     public record Button(Action action, String about) {
         static Button of(Action action, ReportedEnsemble ensemble) {
@@ -42,7 +42,7 @@ public record Controls(Button gate, List<Button> others, String outcome) {
         }
     }
 
-    /** Returns the buttons for the present state of an ensemble. */
+    /** Returns the buttons for the current state of an ensemble. */
     public static Controls of(ReportedEnsemble ensemble, String outcome) {
         Optional<Action> opening = GateCommand.opening(ensemble).flatMap(Action::named);
         List<Action> others = new ArrayList<>(List.of(Action.RECONCILE));

@@ -16,14 +16,14 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * One ensemble on the overview. Two rows are equal if a person would see no difference.
+ * One ensemble in the overview. Two rows are equal if they render the same.
  *
  * @param gate the name of the closed gate; empty if none is closed
- * @param reason what it does or waits for; empty if it is settled
- * @param since when that began, in RFC 3339; empty if it is not known
- * @param version of ZooKeeper
- * @param commit from which the spec was accepted; empty if it is not from a Git source
- * @param healthy the number of servers that serve and are ready
+ * @param reason what the ensemble is doing or waiting for; empty if it is settled
+ * @param since when that began, in RFC 3339; empty if unknown
+ * @param version the ZooKeeper version
+ * @param commit the commit of the accepted spec; empty if the spec is not from a Git source
+ * @param healthy the number of servers that are serving and ready
  * @param leader the id of the leader; empty if there is none
  */
 public record EnsembleRow(
@@ -43,7 +43,7 @@ public record EnsembleRow(
             .thenComparing(EnsembleRow::id);
     private static final int SHORT_COMMIT = 10;
 
-    /** Returns the row of a latest result. */
+    /** Returns the row for an ensemble's latest result. */
     public static EnsembleRow of(EnsembleId id, ReconcileResult latest) {
         return latest.result()
                 .map(result -> of(id, latest, result))
@@ -69,18 +69,18 @@ public record EnsembleRow(
     private static EnsembleRow of(EnsembleId id, ReconcileResult latest, ReconcileCycle.Result result) {
         StoredEnsemble ensemble = result.ensemble();
         Summary summary = Summary.of(ensemble);
-        Optional<String> file = Summary.sourceProblem(ensemble);
-        EnsembleState state =
-                EnsembleState.of(summary, file.isPresent(), latest.failure().isPresent());
+        Optional<String> sourceProblem = Summary.sourceProblem(ensemble);
+        EnsembleState state = EnsembleState.of(
+                summary, sourceProblem.isPresent(), latest.failure().isPresent());
         return new EnsembleRow(
                 id,
                 state,
                 summary.gate().map(Object::toString).orElse(""),
                 latest.unreportedFailure()
-                        .map(why -> "Reconciliation failed: " + SafeText.of(why))
-                        .orElse(summary.state().isDone() ? file.orElse("") : summary.reason()),
+                        .map(cause -> "Reconciliation failed: " + SafeText.of(cause))
+                        .orElse(summary.state().isDone() ? sourceProblem.orElse("") : summary.reason()),
                 latest.failure()
-                        .map(why -> latest.since().toString())
+                        .map(cause -> latest.since().toString())
                         .or(() -> Optional.ofNullable(summary.since()))
                         .orElse(""),
                 SafeText.of(ensemble.spec().version()),
@@ -106,7 +106,7 @@ public record EnsembleRow(
         return gate.isEmpty() ? state.toString() : state + ": " + gate;
     }
 
-    /** The commit as it is shown. */
+    /** The abbreviated commit id. */
     public String shortCommit() {
         return shortened(commit);
     }
@@ -115,18 +115,18 @@ public record EnsembleRow(
         return commit.length() > SHORT_COMMIT ? commit.substring(0, SHORT_COMMIT) : commit;
     }
 
-    /** The address of its page, relative to the overview. */
+    /** The URL of the ensemble's page, relative to the overview. */
     public String path() {
         return "ensembles/" + id.namespace() + "/" + id.name();
     }
 
-    /** Whether one of the texts of the row contains this one, in whatever case. */
+    /** Whether the row contains the search text, ignoring case. */
     boolean contains(String text) {
-        String wanted = text.toLowerCase(Locale.ROOT);
+        String needle = text.toLowerCase(Locale.ROOT);
         String risks =
                 findings.stream().map(finding -> " at risk " + finding.line()).collect(Collectors.joining());
         return (id + " " + title() + " " + reason + " " + version + " " + commit + risks)
                 .toLowerCase(Locale.ROOT)
-                .contains(wanted);
+                .contains(needle);
     }
 }

@@ -7,19 +7,19 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The state of an ensemble as the overview sorts and filters by it: what needs a person comes first. */
+/** The states by which the overview sorts and filters ensembles, most urgent first. */
 public enum EnsembleState {
-    /** A person must repair something. */
+    /** The user must repair something. */
     STALLED("Stalled"),
-    /** A person must decide, or its file cannot be accepted. */
+    /** The user must make a decision, or the ensemble's file was not accepted. */
     HELD("Held"),
-    /** Its cycles fail, so that its state is not known now. */
+    /** Reconciliation fails, so the current state is unknown. */
     FAILING("Failing"),
-    /** It waits for others than its own servers, and may go on without a person. */
+    /** The ensemble waits for something other than its servers, and may continue without user action. */
     WAITING("Waiting"),
-    /** A rollout takes steps, or waits for its servers between two of them. */
+    /** A rollout is taking a step, or waiting for the servers between two steps. */
     ROLLING("Rolling"),
-    /** Nothing is reported yet. */
+    /** No status has been reported yet. */
     PENDING("Pending"),
     SETTLED("Settled"),
     STOPPED("Stopped");
@@ -51,12 +51,12 @@ public enum EnsembleState {
         return gate.filter(closed -> closed.waitsFor() == WaitsFor.SERVERS).isPresent();
     }
 
-    /** Returns the state of this key; empty for any other text. */
+    /** Returns the state with this key; empty if there is none. */
     static Optional<EnsembleState> named(String key) {
         return Arrays.stream(values()).filter(state -> state.key().equals(key)).findFirst();
     }
 
-    /** The name in the address of the page, and of its class in the style sheet. */
+    /** The name used in URLs and as a CSS class. */
     public String key() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -15,16 +15,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the page of one ensemble shows.
+ * The model of an ensemble's page.
  *
  * @param gate the closed gate; null if none is closed
- * @param rejection why the change of the spec is rejected; empty if it is not, or if the gate says so
- * @param source the file and repository of its spec; empty if it is not from a Git source
- * @param paused who paused the rollout by a request, and why; empty if no request pauses it
- * @param available who serves, in a sentence; empty if nothing is reported
- * @param placement whether the quorum survives the loss of a node or zone; empty if servers have no nodes, or if a finding says so
- * @param backup the newest backup, and whether the last attempt failed; empty if there are none
- * @param history the newest commit first; empty where only the roll is shown
+ * @param rejection why the spec change is rejected; empty if it is not, or if the gate already says so
+ * @param source the file and repository of the spec; empty if it is not from a Git source
+ * @param paused who requested a pause, and why; empty if there is no such request
+ * @param available the message of the Available condition; empty if nothing is reported
+ * @param placement whether the quorum survives the loss of a node or zone; empty if the servers have no nodes, or if a
+ *     finding already says so
+ * @param backup the newest backup, and whether the last attempt failed; empty if there are no backups
+ * @param history newest commit first; empty if only the rollout is shown
  */
 public record EnsembleView(
         EnsembleRow row,
@@ -41,9 +42,9 @@ public record EnsembleView(
         List<HistoryView> history) {
 
     /**
-     * Returns the view of a latest result.
+     * Returns the view for an ensemble's latest result.
      *
-     * @param options select an ensemble on the command line, after its name
+     * @param options the CLI options to append after the ensemble's name
      */
     public static EnsembleView of(EnsembleId id, ReconcileResult latest, String options, Instant now) {
         EnsembleRow row = EnsembleRow.of(id, latest);
@@ -53,7 +54,7 @@ public record EnsembleView(
                         new EnsembleView(row, RollLine.NONE, List.of(), null, "", "", "", "", "", "", "", List.of()));
     }
 
-    /** Returns the view without the history. */
+    /** Returns the view without the history; empty unless a rollout is active. */
     public static Optional<EnsembleView> roll(EnsembleId id, ReconcileResult latest, String options, Instant now) {
         return latest.result()
                 .map(result -> of(EnsembleRow.of(id, latest), result, options, List.of(), now))
@@ -102,12 +103,12 @@ public record EnsembleView(
         return servers.stream().anyMatch(server -> !server.zone().isEmpty());
     }
 
-    /** The number of columns of the table of servers, but for the first. */
+    /** The number of columns in the server table, excluding the first. */
     public int columns() {
         return 6 + (hasNodes() ? 1 : 0) + (hasZones() ? 1 : 0);
     }
 
-    /** What it does now, in one sentence, for screen readers. */
+    /** The current activity in one sentence, for screen readers. */
     public String headline() {
         return row.title() + (row.reason().isEmpty() ? "" : ". " + row.reason());
     }

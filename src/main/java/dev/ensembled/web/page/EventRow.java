@@ -10,15 +10,15 @@ import java.util.List;
 /**
  * An event of an ensemble.
  *
- * @param at when it was published, in RFC 3339
+ * @param at when the event was published, in RFC 3339
  */
 public record EventRow(String at, boolean warning, String reason, String message) {
-    private static final int SHOWN = 20;
+    private static final int MAX_EVENTS = 20;
 
-    /** Returns the newest events, the newest first. */
+    /** Returns the latest events, newest first. */
     public static List<EventRow> of(List<Published> published) {
         List<EventRow> newest =
-                new ArrayList<>(published.subList(Math.max(0, published.size() - SHOWN), published.size()).stream()
+                new ArrayList<>(published.subList(Math.max(0, published.size() - MAX_EVENTS), published.size()).stream()
                         .map(EventRow::of)
                         .toList());
         Collections.reverse(newest);

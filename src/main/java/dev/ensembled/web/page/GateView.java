@@ -8,14 +8,14 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * A closed gate, or a removal that waits for a confirmation. Texts without a value are empty.
+ * A closed gate, or a removal that waits for confirmation. Missing values are empty strings.
  *
- * @param name of the gate; empty for a removal
- * @param since when it closed, in RFC 3339
- * @param opensWhen what opens it
- * @param toDo what a person does
- * @param command that opens it
- * @param docs where it is documented
+ * @param name the name of the gate; empty for a removal
+ * @param since when the gate closed, in RFC 3339
+ * @param opensWhen the condition that opens the gate
+ * @param toDo what the user should do
+ * @param command the command that opens the gate
+ * @param docs the link to the gate's documentation
  */
 public record GateView(
         String name,
@@ -29,9 +29,9 @@ public record GateView(
         String docs) {
 
     /**
-     * Returns the gate that is closed.
+     * Returns the closed gate or the pending removal, if any.
      *
-     * @param options select the ensemble on the command line, after its name
+     * @param options the CLI options to append after the ensemble's name
      */
     static Optional<GateView> of(ReportedEnsemble ensemble, Summary summary, String options) {
         String arguments = ensemble.id().name() + " -n " + ensemble.id().namespace() + options;

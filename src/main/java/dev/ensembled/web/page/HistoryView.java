@@ -18,17 +18,17 @@ import java.util.stream.Collectors;
  * The rollout of one commit in the history.
  *
  * @param commit empty if the spec is not from a Git source
- * @param end how it ended, or how far it is
- * @param state done, stalled, held or open: a class of the style sheet
- * @param changes of the spec; null if they are not known
+ * @param end the outcome of the rollout, or its current state
+ * @param state the CSS class: done, stalled, held or open
+ * @param changes the spec changes; null if they are unknown
  */
 public record HistoryView(
         String commit, long generation, String begun, String end, String state, List<Line> lines, ChangesView changes) {
 
-    /** As {@code ensembled history} shows by default. */
+    /** The same as the default of {@code ensembled history}. */
     private static final int COMMITS = 10;
 
-    /** A line with its time in RFC 3339, and the kind as a class of the style sheet. */
+    /** One line of the history. The time is in RFC 3339, and the kind is a CSS class. */
     public record Line(String at, String kind, String what, String role, String took, String why) {
         static Line of(HistoryEntry entry) {
             return new Line(
@@ -41,7 +41,7 @@ public record HistoryView(
         }
     }
 
-    /** Returns the newest commits, the newest first. */
+    /** Returns the latest commits, newest first. */
     static List<HistoryView> of(History history, Instant now) {
         List<RecordedCommit> all = history.commits();
         List<RecordedCommit> newest = new ArrayList<>(all.subList(Math.max(0, all.size() - COMMITS), all.size()));

@@ -19,13 +19,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The steps that follow in a rollout, by a forecast from the latest observation. Nothing is asked for it: while objects are to be
- * applied, only the platform knows which revision instances get, and there is no outlook.
+ * The remaining steps of a rollout, forecast from the latest observation without querying the platform. There is no
+ * outlook while objects are pending, because only the platform knows which revision the instances will get.
  *
- * @param steps those after a gate that people or controllers open included
+ * @param steps the steps, including those behind a gate that a user or a controller must open
  */
 record Outlook(List<ForecastStep> steps, Ending ending) {
-    /** Returns the outlook; empty if none can be made. */
+    /** Returns the outlook; empty if no forecast is possible. */
     static Optional<Outlook> of(RecordedCommit commit, ReconcileCycle.Result result, Instant now) {
         Observed observed = result.observed();
         boolean applied = observed.objects().stream().noneMatch(ObjectState::isPending);
@@ -35,24 +35,25 @@ record Outlook(List<ForecastStep> steps, Ending ending) {
                     .filter(wanted -> applied)
                     .map(wanted -> of(restarted(commit), result.ensemble(), observed, wanted, now));
         } catch (RuntimeException e) {
-            // The model of the forecast does not cover every state of an ensemble: the line ends at what is done now
+            // The forecast's model does not cover every state of an ensemble. The timeline then stops at the current
+            // step.
             return Optional.empty();
         }
     }
 
     private static Outlook of(
             Set<Integer> restarted, StoredEnsemble accepted, Observed observed, Revision wanted, Instant now) {
-        Observed back = Forecast.assumingReturn(accepted, observed, wanted, restarted, now);
-        Forecast forecast = Forecast.of(accepted, back, wanted, now);
-        // A budget allows no disruption while a member is away
-        Optional<Continuation> continuation = Continuation.of(forecast, accepted, back, wanted, now);
+        Observed recovered = Forecast.assumingReturn(accepted, observed, wanted, restarted, now);
+        Forecast forecast = Forecast.of(accepted, recovered, wanted, now);
+        // The PDB allows no disruption while a member is down, so forecast beyond that gate too
+        Optional<Continuation> continuation = Continuation.of(forecast, accepted, recovered, wanted, now);
         List<ForecastStep> steps = new ArrayList<>(forecast.steps());
         continuation.ifPresent(more -> steps.addAll(more.steps()));
         return new Outlook(
                 List.copyOf(steps), continuation.map(Continuation::ending).orElse(forecast.ending()));
     }
 
-    /** The members that a step of this rollout restarted, and that are not back. */
+    /** The members that this rollout restarted and that are not back yet. */
     private static Set<Integer> restarted(RecordedCommit commit) {
         return commit.steps().stream()
                 .filter(step -> step.state() == RecordedStep.State.Running)

@@ -8,15 +8,15 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * What the overview shows.
+ * The model of the overview page.
  *
- * @param query for ensembles whose row contains a text, or are in a state
- * @param counts of all ensembles, by state, for states in which there are any
+ * @param query the filter, by text or by state
+ * @param counts the number of ensembles in each state that has any, ignoring the filter
  * @param rows one page of the matching ensembles
- * @param atRisk the number of all ensembles that have a finding
- * @param matches the number of all matching ensembles
- * @param page from 1
- * @param rolls what is rolled out now, at most {@value #MOST_ROLLS}
+ * @param atRisk the number of ensembles that have a finding, ignoring the filter
+ * @param matches the number of matching ensembles on all pages
+ * @param page the page number, starting at 1
+ * @param rolls the active rollouts, at most {@value #MOST_ROLLS}
  */
 public record Overview(
         Query query,
@@ -29,25 +29,25 @@ public record Overview(
         int pages,
         List<EnsembleView> rolls,
         List<SourceView> sources) {
-    /** Far more rows are not read, and take long to send and to draw. */
+    /** The page size. Larger pages are slow to send and render, and nobody reads them. */
     static final int ROWS = 100;
 
-    /** More rolls at once are found by the filter. */
+    /** Further rollouts can be found with the filter. */
     public static final int MOST_ROLLS = 4;
 
     /**
-     * What a person asks for.
+     * The user's filter and page.
      *
-     * @param state the key of a state, or empty for all
+     * @param state the key of a state, or empty for all states
      */
     public record Query(String text, String state, int page) {
-        private static final int LONGEST = 200;
+        private static final int MAX_LENGTH = 200;
 
-        /** Returns the query of an address, in which anything may be missing or wrong. */
+        /** Parses the query parameters, any of which may be missing or invalid. */
         public static Query of(String text, String state, String page) {
-            String wanted = text == null ? "" : text.strip();
+            String stripped = text == null ? "" : text.strip();
             return new Query(
-                    wanted.length() > LONGEST ? wanted.substring(0, LONGEST) : wanted,
+                    stripped.length() > MAX_LENGTH ? stripped.substring(0, MAX_LENGTH) : stripped,
                     EnsembleState.named(state == null ? "" : state)
                             .map(EnsembleState::key)
                             .orElse(""),
@@ -58,14 +58,14 @@ public record Overview(
             return (state.isEmpty() || row.state().key().equals(state)) && (text.isEmpty() || row.contains(text));
         }
 
-        /** Whether it leaves any ensemble out. */
+        /** Whether the query restricts the ensembles. */
         public boolean isFilter() {
             return !text.isEmpty() || !state.isEmpty();
         }
 
-        /** The query of the address of another page of the same matches. */
-        String address(int other) {
-            return "?q=" + URLEncoder.encode(text, StandardCharsets.UTF_8) + "&state=" + state + "&page=" + other;
+        /** The query string for another page with the same filter. */
+        String address(int otherPage) {
+            return "?q=" + URLEncoder.encode(text, StandardCharsets.UTF_8) + "&state=" + state + "&page=" + otherPage;
         }
     }
 
@@ -75,7 +75,7 @@ public record Overview(
     /**
      * Returns the overview.
      *
-     * @param all rows of all ensembles, in any order
+     * @param all the rows of all ensembles, in any order
      */
     public static Overview of(Query query, List<EnsembleRow> all, List<EnsembleView> rolls, List<SourceView> sources) {
         List<EnsembleRow> matching = all.stream()
@@ -107,7 +107,7 @@ public record Overview(
         return List.of(EnsembleState.values());
     }
 
-    /** What is most urgent, in one sentence, for the title and for screen readers. */
+    /** A one-sentence summary, for the page title and for screen readers. */
     public String headline() {
         long urgent = counts.stream()
                 .filter(count -> count.state().needsPerson())
@@ -121,12 +121,12 @@ public record Overview(
         return urgent + " of " + all + (urgent == 1 ? " needs action" : " need action") + risks;
     }
 
-    /** The address of the page before; empty on the first. */
+    /** The URL of the previous page; empty on the first page. */
     public String previous() {
         return page > 1 ? query.address(page - 1) : "";
     }
 
-    /** The address of the next page; empty on the last. */
+    /** The URL of the next page; empty on the last page. */
     public String next() {
         return page < pages ? query.address(page + 1) : "";
     }

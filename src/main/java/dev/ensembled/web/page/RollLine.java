@@ -21,21 +21,21 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A rollout as a line: the steps that were taken, by the history; what is done or waited for now; and the steps that follow,
- * by the forecast, as far as one can be made of what was observed. Nothing is asked for it.
+ * The timeline of a rollout: the completed steps from the history, the current step or wait, and the forecast steps. It
+ * is built from the latest observation, without querying the platform.
  *
- * @param commit that is rolled out, or was rolled out last; empty if it is not known
- * @param active whether it is not done
- * @param end how it ended; empty while it is active
- * @param earlier the number of the first steps that are left out
- * @param changes of the spec that are rolled out; null if they are not known
+ * @param commit the commit that is being rolled out, or was rolled out last; empty if unknown
+ * @param active whether the rollout is in progress
+ * @param end the outcome; empty while the rollout is active
+ * @param earlier the number of early steps that are omitted
+ * @param changes the spec changes that are rolled out; null if they are unknown
  */
 public record RollLine(
         String commit, boolean active, String end, int earlier, List<RollStep> steps, ChangesView changes) {
     static final RollLine NONE = new RollLine("", false, "", 0, List.of(), null);
 
-    /** More steps than these make no line any more; the history has them all. */
-    private static final int MOST_DONE = 24;
+    /** Keeps the timeline readable. The history shows all steps. */
+    private static final int MAX_DONE_STEPS = 24;
 
     static RollLine of(ReconcileCycle.Result result, Summary summary, Instant now) {
         Optional<RecordedCommit> newest = result.history().newest();
@@ -48,7 +48,7 @@ public record RollLine(
                 .filter(step -> commit.done() == null || !step.startedAt().isAfter(commit.done()))
                 .filter(step -> step.state() != RecordedStep.State.Running)
                 .toList();
-        int earlier = Math.max(0, taken.size() - MOST_DONE);
+        int earlier = Math.max(0, taken.size() - MAX_DONE_STEPS);
         List<RollStep> steps = new ArrayList<>();
         taken.subList(earlier, taken.size()).forEach(step -> steps.add(done(step)));
         if (active) {
@@ -64,7 +64,7 @@ public record RollLine(
                 ChangesView.of(commit).orElse(null));
     }
 
-    /** Whether there is a step to show. */
+    /** Whether there are no steps to show. */
     public boolean isEmpty() {
         return steps.isEmpty();
     }
@@ -83,9 +83,9 @@ public record RollLine(
         return first.isEmpty() || second.isEmpty() ? first + second : first + ", " + second;
     }
 
-    /** The step that runs, or else what is waited for, or else what the cycle did last. */
+    /** The running steps, or else the closed gate, or else the last step of the cycle. */
     private static List<RollStep> now(RecordedCommit commit, ReconcileCycle.Result result, Summary summary) {
-        String waits = summary.gate().map(Object::toString).orElse("");
+        String gateName = summary.gate().map(Object::toString).orElse("");
         boolean held = summary.gate()
                         .filter(gate -> gate.waitsFor() != WaitsFor.SERVERS)
                         .isPresent()
@@ -94,13 +94,15 @@ public record RollLine(
         List<RollStep> running = commit.steps().stream()
                 .filter(step -> step.state() == RecordedStep.State.Running)
                 .map(step -> new RollStep(
-                        progress, SafeText.of(step.step()), joined(Objects.requireNonNullElse(step.role(), ""), waits)))
+                        progress,
+                        SafeText.of(step.step()),
+                        joined(Objects.requireNonNullElse(step.role(), ""), gateName)))
                 .toList();
         if (!running.isEmpty()) {
             return running;
         }
-        if (!waits.isEmpty()) {
-            return List.of(new RollStep(progress, "wait: " + waits, ""));
+        if (!gateName.isEmpty()) {
+            return List.of(new RollStep(progress, "wait: " + gateName, ""));
         }
         return Optional.ofNullable(result.status().rollout())
                 .map(RolloutStatus::step)
@@ -118,7 +120,7 @@ public record RollLine(
         List<RollStep> next = new ArrayList<>();
         outlook.steps().stream()
                 .filter(step -> step.step().kind() != StepKind.RunningSanityTest)
-                .filter(step -> !isTakenNow(step, result))
+                .filter(step -> !wasJustTaken(step, result))
                 .forEach(step -> next.add(new RollStep(
                         Progress.NEXT,
                         SafeText.of(step.step().describe()),
@@ -129,15 +131,18 @@ public record RollLine(
         return next;
     }
 
-    /** An observation is older than the step that was decided by it. */
-    private static boolean isTakenNow(ForecastStep step, ReconcileCycle.Result result) {
+    /**
+     * Whether the cycle has just taken this step. The forecast still contains it, because the observation predates the
+     * step.
+     */
+    private static boolean wasJustTaken(ForecastStep step, ReconcileCycle.Result result) {
         return result.attempt()
                 .filter(attempt -> attempt.outcome().isApplied())
                 .filter(attempt -> attempt.step().describe().equals(step.step().describe()))
                 .isPresent();
     }
 
-    /** The last element of the line; none if the gate that is closed now ends it, which is already there. */
+    /** The last element of the timeline. Omitted if it would only repeat the currently closed gate. */
     private record EndOfLine(boolean nothingBefore) implements Ending.Visitor<Optional<RollStep>> {
         @Override
         public Optional<RollStep> visit(Ending.Done ending) {

@@ -3,21 +3,21 @@ package dev.ensembled.web.page;
 import java.util.Locale;
 
 /**
- * One step of a rollout, in the line of its steps.
+ * One step in the timeline of a rollout.
  *
- * @param what is done, or waited for
- * @param detail of it: who was affected, how long it took, why it is waited; may be empty
+ * @param what the action, or the gate that is waited for
+ * @param detail the affected role, the duration, or the reason for waiting; may be empty
  */
 public record RollStep(Progress progress, String what, String detail) {
 
-    /** How far a step is. */
+    /** The position of a step in the timeline. */
     public enum Progress {
         DONE("done"),
         NOW("now"),
-        /** Now, and a gate holds it until others act. */
+        /** The current step, blocked by a gate that needs outside action. */
         HELD("held"),
         NEXT("next"),
-        /** The end of the rollout, which is not reached. */
+        /** The forecast end of the rollout. */
         END("then");
 
         private final String text;
@@ -26,7 +26,7 @@ public record RollStep(Progress progress, String what, String detail) {
             this.text = text;
         }
 
-        /** The class in the style sheet. */
+        /** The CSS class. */
         public String key() {
             return name().toLowerCase(Locale.ROOT);
         }

@@ -10,15 +10,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One server of an ensemble. Texts without a known value are empty.
+ * One server of an ensemble. Unknown values are empty strings.
  *
- * @param name of its pod or process
- * @param role that it reports, or its state if it does not serve
- * @param outdated whether its instance has another revision than new instances get
+ * @param name the name of its pod or process
+ * @param role the role that the server reports, or its state if it is not serving
+ * @param outdated whether its revision differs from the one that new instances get
  * @param since when it entered this role or state, in RFC 3339
- * @param node on which it is
- * @param zone of the node
- * @param trouble what keeps it from serving, in the words of the server or the platform
+ * @param node the node on which it runs
+ * @param zone the zone of that node
+ * @param trouble why it is not serving, as the server or the platform reports it
  */
 public record ServerRow(
         int id,
@@ -77,7 +77,7 @@ public record ServerRow(
         String platform = member.instance()
                 .map(instance -> (instance.reason() + " " + instance.message()).strip())
                 .orElse("");
-        // It is normal that such a server does not answer; the reason of the rollout says when it is late.
+        // A restarting server is not expected to respond. If it takes too long, the rollout's reason says so.
         boolean restarts = member.instance()
                 .filter(instance -> instance.starting() || instance.phase() == Instance.Phase.TERMINATING)
                 .isPresent();
@@ -95,7 +95,7 @@ public record ServerRow(
         return SafeText.of(value);
     }
 
-    /** The role as one word of the style sheet. */
+    /** The CSS class for the role. */
     public String mark() {
         return serves ? role : "away";
     }

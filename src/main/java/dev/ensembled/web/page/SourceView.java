@@ -9,15 +9,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A Git source. Times are in RFC 3339, and texts without a value are empty.
+ * A Git source. Times are in RFC 3339, and missing values are empty strings.
  *
- * @param title "Git", or with its name if there are several
- * @param kind of the reference that is followed, such as branch
- * @param commit the id of the commit that was read last
- * @param stored whether the store has taken all of that commit
+ * @param title "Git", with the name of the source if there are several
+ * @param kind the kind of reference that is followed, such as branch
+ * @param commit the id of the last commit that was read
+ * @param stored whether all specs of that commit have been stored
  * @param fetchFailure why fetches fail
- * @param violations at most {@value #MOST}
- * @param hidden the number of violations that are not shown
+ * @param violations the validation errors, at most {@value #MAX_LISTED}
+ * @param hidden the number of validation errors that are not shown
  * @param unsynced a line for each ensemble that does not follow its file
  */
 public record SourceView(
@@ -41,16 +41,16 @@ public record SourceView(
         List<String> unsynced,
         List<String> notes,
         int ensembles) {
-    static final int MOST = 100;
+    static final int MAX_LISTED = 100;
 
-    /** A failure that is tried again. */
+    /** A failure that is being retried. */
     public record Trouble(String what, String toDo, String since) {
         static Trouble of(GitState.Failure failure) {
             return new Trouble(failure.what(), failure.toDo(), failure.since().toString());
         }
     }
 
-    /** A violation, with its place in the form that editors understand. */
+    /** A validation error, with its position as file:line:column. */
     public record Place(String at, String field, String message) {
         static Place of(Violation violation) {
             return new Place(
@@ -60,7 +60,7 @@ public record SourceView(
         }
     }
 
-    /** Returns the sources in their order. */
+    /** Returns a view of each source, in order. */
     public static List<SourceView> of(Map<String, GitState> sources) {
         return sources.entrySet().stream()
                 .map(source -> of(sources.size() == 1 ? "Git" : "Git source " + source.getKey(), source.getValue()))
@@ -78,17 +78,17 @@ public record SourceView(
                 commit.map(GitState.Commit::id).orElse(""),
                 SafeText.of(commit.map(GitState.Commit::message).orElse("")),
                 commit.flatMap(GitState.Commit::signer).orElse(""),
-                commit.map(one -> one.time().toString()).orElse(""),
+                commit.map(last -> last.time().toString()).orElse(""),
                 commit.map(GitState.Commit::id).equals(git.storedCommit()),
                 time(git.lastSuccess()),
                 time(git.lastAttempt()),
                 git.failuresInARow(),
                 git.fetchFailure().map(Trouble::of).orElse(null),
                 git.storeFailure().map(Trouble::of).orElse(null),
-                git.violations().stream().limit(MOST).map(Place::of).toList(),
-                Math.max(0, git.violations().size() - MOST),
-                git.unsyncedEnsembles().stream().limit(MOST).toList(),
-                git.notes().stream().limit(MOST).map(SafeText::of).toList(),
+                git.violations().stream().limit(MAX_LISTED).map(Place::of).toList(),
+                Math.max(0, git.violations().size() - MAX_LISTED),
+                git.unsyncedEnsembles().stream().limit(MAX_LISTED).toList(),
+                git.notes().stream().limit(MAX_LISTED).map(SafeText::of).toList(),
                 git.ensembles().size());
     }
 
@@ -96,7 +96,7 @@ public record SourceView(
         return time.map(Instant::toString).orElse("");
     }
 
-    /** The same without the times of fetches, which pass without a change. */
+    /** A copy without the fetch times, which advance even when nothing has changed. */
     public SourceView withoutTimes() {
         return new SourceView(
                 title,
@@ -125,7 +125,7 @@ public record SourceView(
         return EnsembleRow.shortened(commit);
     }
 
-    /** The first violation in one line; empty if there is none. */
+    /** The first validation error as one line; empty if there is none. */
     public String firstViolation() {
         return violations.stream()
                 .findFirst()
@@ -134,7 +134,7 @@ public record SourceView(
                 .orElse("");
     }
 
-    /** Whether a person should look at it. */
+    /** Whether the source needs attention. */
     public boolean inTrouble() {
         return fetchFailure != null || storeFailure != null || !violations.isEmpty() || !unsynced.isEmpty();
     }

@@ -1,8 +1,8 @@
 package dev.ensembled.web.page;
 
 /**
- * The person who is logged in.
+ * The logged-in user.
  *
- * @param formToken each form sends it
+ * @param formToken the CSRF token that each form submits
  */
 public record Visitor(String name, String formToken) {}

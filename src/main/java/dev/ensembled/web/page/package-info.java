@@ -1,2 +1,2 @@
-/** What the pages show, as records that the templates write. Pure. */
+/** The view models that the templates render. Pure. */
 package dev.ensembled.web.page;

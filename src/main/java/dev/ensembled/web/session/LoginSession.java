@@ -10,24 +10,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A person who is logged in with one browser. Thread-safe. */
+/** The session of one user in one browser. Thread-safe. */
 public final class LoginSession {
-    /** A page is fetched again with each change of its ensemble: the platform need not be asked each time. */
-    private static final Duration RIGHTS_KEPT = Duration.ofSeconds(20);
+    /** Permissions are cached, because the page is fetched again whenever its ensemble changes. */
+    private static final Duration PERMISSION_TTL = Duration.ofSeconds(20);
 
-    private static final Duration OUTCOME_SHOWN = Duration.ofSeconds(30);
+    private static final Duration OUTCOME_TTL = Duration.ofSeconds(30);
 
     private final String id;
     private final String formToken;
     private final Person person;
-    private final Instant begun;
-    private final Map<EnsembleId, Right> rights = new ConcurrentHashMap<>();
+    private final Instant createdAt;
+    private final Map<EnsembleId, Permission> permissions = new ConcurrentHashMap<>();
     private volatile Instant used;
     private volatile Outcome outcome;
 
-    private record Right(boolean allowed, Instant asked) {
-        boolean isKnown(Instant now) {
-            return now.isBefore(asked.plus(RIGHTS_KEPT));
+    private record Permission(boolean allowed, Instant checkedAt) {
+        boolean isFresh(Instant now) {
+            return now.isBefore(checkedAt.plus(PERMISSION_TTL));
         }
     }
 
@@ -37,16 +37,16 @@ public final class LoginSession {
         this.id = id;
         this.formToken = formToken;
         this.person = person;
-        this.begun = now;
+        this.createdAt = now;
         this.used = now;
     }
 
-    /** The secret by which the browser is known again. */
+    /** The secret session id, which the cookie holds. */
     public String id() {
         return id;
     }
 
-    /** Each form has it, so that no other page can send one. */
+    /** The CSRF token that each form includes. */
     public String formToken() {
         return formToken;
     }
@@ -55,7 +55,7 @@ public final class LoginSession {
         return person;
     }
 
-    /** Whether a form is one that was shown in this session. */
+    /** Whether a submitted CSRF token belongs to this session. */
     public boolean sent(String token) {
         return token != null
                 && MessageDigest.isEqual(
@@ -63,31 +63,31 @@ public final class LoginSession {
     }
 
     /**
-     * Whether the person may make requests for an ensemble, as the platform said within the last seconds.
+     * Whether the user may make requests for an ensemble. The platform's answer is cached briefly.
      *
-     * @throws dev.ensembled.client.TargetException if that cannot be decided now
+     * @throws dev.ensembled.client.TargetException if the permission cannot be checked now
      */
     public boolean mayRequest(EnsembleId ensemble, Instant now) {
-        Right known = rights.get(ensemble);
-        if (known != null && known.isKnown(now)) {
-            return known.allowed();
+        Permission cached = permissions.get(ensemble);
+        if (cached != null && cached.isFresh(now)) {
+            return cached.allowed();
         }
-        rights.values().removeIf(right -> !right.isKnown(now));
+        permissions.values().removeIf(permission -> !permission.isFresh(now));
         boolean allowed = person.mayRequest(ensemble);
-        rights.put(ensemble, new Right(allowed, now));
+        permissions.put(ensemble, new Permission(allowed, now));
         return allowed;
     }
 
-    /** Keeps what a request did, to be shown on the page of the ensemble. */
+    /** Stores the result of a request, for display on the ensemble's page. */
     public void done(EnsembleId ensemble, String text, Instant now) {
         outcome = new Outcome(ensemble, text, now);
     }
 
-    /** Returns what the last request for an ensemble did, if that was a moment ago. */
+    /** Returns the result of the last request for an ensemble, if it is recent. */
     public Optional<String> outcome(EnsembleId ensemble, Instant now) {
         return Optional.ofNullable(outcome)
                 .filter(last -> last.ensemble().equals(ensemble))
-                .filter(last -> now.isBefore(last.at().plus(OUTCOME_SHOWN)))
+                .filter(last -> now.isBefore(last.at().plus(OUTCOME_TTL)))
                 .map(Outcome::text);
     }
 
@@ -99,7 +99,7 @@ public final class LoginSession {
         return used;
     }
 
-    boolean hasEnded(Instant now) {
-        return !now.isBefore(begun.plus(Sessions.LONGEST)) || !now.isBefore(used.plus(Sessions.IDLE));
+    boolean isExpired(Instant now) {
+        return !now.isBefore(createdAt.plus(Sessions.MAX_LIFETIME)) || !now.isBefore(used.plus(Sessions.IDLE_TIMEOUT));
     }
 }

@@ -13,15 +13,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The sessions, in memory only: they end with the process. At most {@value #MOST} exist; the one that was not used for the longest
- * time makes room. Thread-safe.
+ * The login sessions, kept in memory only. At most {@value #MAX_SESSIONS} exist; the least recently used session is
+ * evicted. Thread-safe.
  */
 public final class Sessions {
-    /** Without a request of the person; pages that update themselves do not count. */
-    static final Duration IDLE = Duration.ofHours(1);
+    /** The idle timeout. Automatic page refreshes do not count as activity. */
+    static final Duration IDLE_TIMEOUT = Duration.ofHours(1);
 
-    static final Duration LONGEST = Duration.ofHours(12);
-    static final int MOST = 100;
+    static final Duration MAX_LIFETIME = Duration.ofHours(12);
+    static final int MAX_SESSIONS = 100;
     private static final int SECRET_BYTES = 32;
 
     private final Clock clock;
@@ -36,7 +36,7 @@ public final class Sessions {
     public synchronized LoginSession begin(Person person) {
         Instant now = clock.instant();
         endOld();
-        if (sessions.size() >= MOST) {
+        if (sessions.size() >= MAX_SESSIONS) {
             sessions.values().stream()
                     .min(Comparator.comparing(LoginSession::used))
                     .ifPresent(this::end);
@@ -49,29 +49,29 @@ public final class Sessions {
     /**
      * Returns the session with this id.
      *
-     * @param byPerson whether a person made the request, so that the session goes on
+     * @param userInitiated whether the user made the request, which resets the idle timeout
      */
-    public synchronized Optional<LoginSession> find(String id, boolean byPerson) {
+    public synchronized Optional<LoginSession> find(String id, boolean userInitiated) {
         endOld();
         Optional<LoginSession> found = Optional.ofNullable(sessions.get(id));
-        if (byPerson) {
+        if (userInitiated) {
             found.ifPresent(session -> session.use(clock.instant()));
         }
         return found;
     }
 
-    /** Ends a session, and forgets the person's token. */
+    /** Ends a session, and discards the user's token. */
     public synchronized void end(LoginSession session) {
         if (sessions.remove(session.id()) != null) {
             session.person().close();
         }
     }
 
-    /** Ends the sessions whose time is over. */
+    /** Ends the expired sessions. */
     public synchronized void endOld() {
         Instant now = clock.instant();
         List.copyOf(sessions.values()).stream()
-                .filter(session -> session.hasEnded(now))
+                .filter(session -> session.isExpired(now))
                 .forEach(this::end);
     }
 

@@ -1,2 +1,2 @@
-/** People who are logged in at the page, for as long as the process lives. */
+/** The login sessions of the web UI, which last at most as long as the process. */
 package dev.ensembled.web.session;

@@ -122,7 +122,7 @@ class SessionsTest {
         sessions.begin(new Somebody("bob"));
         later(Duration.ofSeconds(1));
         sessions.find(ann.id(), true);
-        for (int other = 2; other <= Sessions.MOST; other++) {
+        for (int other = 2; other <= Sessions.MAX_SESSIONS; other++) {
             later(Duration.ofSeconds(1));
             sessions.begin(new Somebody("other"));
         }
