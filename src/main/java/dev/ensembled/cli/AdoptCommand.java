@@ -15,15 +15,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Prints the file with which ensembled adopts an existing ensemble. Changes nothing. */
+/** Prints a spec file for adopting an existing ensemble. Changes nothing. */
 @Command(
         name = "adopt",
         mixinStandardHelpOptions = true,
         header = "Print the file that adopts an existing ensemble.",
         description = {
-            "Reads a StatefulSet of ZooKeeper servers that another owner created, and asks one of its servers.",
-            "Prints an ensemble file that keeps its names, labels, volumes and addresses, and changes nothing. What the file",
-            "does not take over is on comment lines at its beginning."
+            "Reads a StatefulSet of ZooKeeper servers that another tool created, and queries one of its servers.",
+            "Prints an ensemble file that keeps its names, labels, volumes and addresses, and changes nothing. Anything that",
+            "the file does not carry over is listed in comments at the top."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {

@@ -15,19 +15,19 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Approves restarts of the generation of the spec for which an approval is waited for, or confirms a removal. */
+/** Approves the pending restarts of the current spec generation, or confirms a removal. */
 @Command(
         name = "approve",
-        header = "Approve the restarts that wait for an approval, or confirm the removal of the ensemble.",
+        header = "Approve pending restarts, or confirm the removal of the ensemble.",
         description = {
-            "The approval holds for the present generation of the spec only: the next change needs another one.",
+            "The approval applies only to the current generation of the spec: the next change needs a new one.",
             "Without an option, all restarts of this generation are approved. An approval replaces an earlier one.",
             "Sets the annotation ensembled.dev/approve; with --removal, ensembled.dev/confirm-removal."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             " 0:approved or confirmed",
-            " 1:nothing waits for it, or it cannot be given",
+            " 1:nothing is pending, or the approval failed",
             " 2:invalid arguments"
         },
         footerHeading = "%nExamples:%n",
@@ -38,12 +38,12 @@ import picocli.CommandLine.Option;
             "  @|bold ensembled approve kafka-zk --removal 4fc6ba8abd|@"
         })
 public final class ApproveCommand extends NamedCommand {
-    private static final int SHORTEST_COMMIT = 7;
+    private static final int MIN_COMMIT_LENGTH = 7;
 
     @ArgGroup
-    private Which which;
+    private Scope scope;
 
-    private static final class Which {
+    private static final class Scope {
         @Option(names = "--leader", required = true, description = "Approve the restart of the leader only.")
         private boolean leader;
 
@@ -66,8 +66,8 @@ public final class ApproveCommand extends NamedCommand {
 
     @Override
     int run(Ensembles ensembles, EnsembleResource ensemble) {
-        return which != null && which.removal != null
-                ? confirm(ensembles, ensemble, which.removal.strip())
+        return scope != null && scope.removal != null
+                ? confirm(ensembles, ensemble, scope.removal.strip())
                 : approve(ensembles, ensemble);
     }
 
@@ -80,13 +80,13 @@ public final class ApproveCommand extends NamedCommand {
                             .map(source -> SafeText.of(source.state()))
                             .orElse("not reported"));
         }
-        String waiting = removal.get().commit();
-        if (commit.length() < SHORTEST_COMMIT || !waiting.startsWith(commit)) {
-            return fail("the removal of " + ensemble.id() + " by commit " + SafeText.of(waiting)
+        String pendingCommit = removal.get().commit();
+        if (commit.length() < MIN_COMMIT_LENGTH || !pendingCommit.startsWith(commit)) {
+            return fail("the removal of " + ensemble.id() + " by commit " + SafeText.of(pendingCommit)
                     + " waits for a confirmation, not by " + SafeText.of(commit));
         }
-        ensembles.request(ensemble, Requests.CONFIRM_REMOVAL, Optional.of(waiting));
-        out().println("confirmed: commit " + SafeText.of(waiting) + " removes " + ensemble.id() + ", which is "
+        ensembles.request(ensemble, Requests.CONFIRM_REMOVAL, Optional.of(pendingCommit));
+        out().println("confirmed: commit " + SafeText.of(pendingCommit) + " removes " + ensemble.id() + ", which is "
                 + (Boolean.TRUE.equals(removal.get().deletes()) ? "deleted" : "orphaned and keeps running"));
         return 0;
     }
@@ -97,9 +97,9 @@ public final class ApproveCommand extends NamedCommand {
     }
 
     private ApprovedRestarts restarts() {
-        if (which == null) {
+        if (scope == null) {
             return ApprovedRestarts.ALL;
         }
-        return which.leader ? ApprovedRestarts.OF_LEADER : ApprovedRestarts.of(new TreeSet<>(which.members));
+        return scope.leader ? ApprovedRestarts.OF_LEADER : ApprovedRestarts.of(new TreeSet<>(scope.members));
     }
 }

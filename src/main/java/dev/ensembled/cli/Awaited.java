@@ -9,20 +9,20 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Reads an ensemble again and again, until it is as expected.
+ * Polls an ensemble until a condition holds.
  *
- * @param timeout after which the ensemble is returned as it is
+ * @param timeout the time after which the ensemble is returned in whatever state it is in
  * @param progress receives a line for each change
  */
 record Awaited(Ensembles ensembles, Duration timeout, Consumer<String> progress) {
     private static final Duration POLL = Duration.ofSeconds(1);
 
     EnsembleResource until(
-            EnsembleResource first, Predicate<EnsembleResource> ended, Function<EnsembleResource, String> line) {
-        long end = System.nanoTime() + timeout.toNanos();
+            EnsembleResource first, Predicate<EnsembleResource> condition, Function<EnsembleResource, String> line) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         EnsembleResource current = first;
         String printed = "";
-        while (!ended.test(current) && System.nanoTime() - end < 0) {
+        while (!condition.test(current) && System.nanoTime() - deadline < 0) {
             String next = line.apply(current);
             if (!next.equals(printed)) {
                 progress.accept(next);
@@ -37,8 +37,9 @@ record Awaited(Ensembles ensembles, Duration timeout, Consumer<String> progress)
             try {
                 current = ensembles.get(first.id().name());
             } catch (TargetException e) {
-                // The API server may be away for some time, for example while the control plane is upgraded: ask again
-                if (System.nanoTime() - end >= 0) {
+                // The API server may be briefly unavailable, as during a control plane upgrade, so retry until the
+                // deadline
+                if (System.nanoTime() - deadline >= 0) {
                     throw e;
                 }
             }

@@ -14,7 +14,7 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Makes a backup now. */
+/** Requests an immediate backup. */
 @Command(
         name = "backup",
         header = "Make a backup now, in addition to those of the schedule.",
@@ -34,7 +34,7 @@ import picocli.CommandLine.Mixin;
         footer = {"  @|bold ensembled backup kafka-zk -n zookeeper|@", "  @|bold ensembled backup kafka-zk --no-wait|@"
         })
 public final class BackupCommand extends NamedCommand {
-    private static final int NEEDS_A_PERSON = 3;
+    private static final int ACTION_REQUIRED = 3;
 
     @Mixin
     private WaitOptions waiting;
@@ -48,11 +48,11 @@ public final class BackupCommand extends NamedCommand {
         EnsembleResource requested = ensembles.get(ensemble.id().name());
         Optional<String> token = requested.requests().backUp();
         EnsembleResource last = new Awaited(ensembles, waiting.timeout, this::progress)
-                .until(requested, now -> isOver(now, token) || isHeld(now, token), BackupCommand::line);
-        return isOver(last, token) ? result(last) : notMade(ensembles, last, isHeld(last, token));
+                .until(requested, now -> isFinished(now, token) || isBlocked(now, token), BackupCommand::line);
+        return isFinished(last, token) ? reportResult(last) : reportUnfinished(ensembles, last, isBlocked(last, token));
     }
 
-    private int result(EnsembleResource ensemble) {
+    private int reportResult(EnsembleResource ensemble) {
         BackupStatus backup = status(ensemble);
         if (backup.failed() != null || backup.newest().isEmpty()) {
             return fail(
@@ -64,29 +64,29 @@ public final class BackupCommand extends NamedCommand {
         return 0;
     }
 
-    private int notMade(Ensembles ensembles, EnsembleResource last, boolean held) {
-        int code = fail((held
+    private int reportUnfinished(Ensembles ensembles, EnsembleResource last, boolean blocked) {
+        int code = fail((blocked
                         ? "the backup begins when the ensemble has a leader"
                         : "not complete within " + waiting.timeout.toSeconds() + " s")
                 + "; it stays requested, and \"" + Program.name() + " backups " + ensembles.arguments(last.id())
                 + "\" shows it. The ensemble is " + Summary.of(last).title() + ": "
                 + Summary.of(last).reason());
-        return held ? NEEDS_A_PERSON : code;
+        return blocked ? ACTION_REQUIRED : code;
     }
 
-    private static boolean isOver(EnsembleResource ensemble, Optional<String> token) {
-        return begun(ensemble, token) && status(ensemble).running() == null;
+    private static boolean isFinished(EnsembleResource ensemble, Optional<String> token) {
+        return hasStarted(ensemble, token) && status(ensemble).running() == null;
     }
 
-    /** While there is a leader, the daemon makes the backup although a change waits or a member is down. */
-    private static boolean isHeld(EnsembleResource ensemble, Optional<String> token) {
+    /** Only a missing leader blocks a backup. A pending change or a member that is down does not. */
+    private static boolean isBlocked(EnsembleResource ensemble, Optional<String> token) {
         State state = Summary.of(ensemble).state();
-        return !begun(ensemble, token)
+        return !hasStarted(ensemble, token)
                 && ensemble.status().leader() == null
                 && (state == State.STALLED || state == State.HELD);
     }
 
-    private static boolean begun(EnsembleResource ensemble, Optional<String> token) {
+    private static boolean hasStarted(EnsembleResource ensemble, Optional<String> token) {
         return Objects.equals(status(ensemble).handledRequest(), token.orElse(null));
     }
 

@@ -9,11 +9,12 @@ import java.time.Clock;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** The backups of one ensemble. */
+/** Lists the backups of one ensemble. */
 @Command(
         name = "backups",
         header = "List the backups of an ensemble, and why the last one failed.",
-        description = "The newest backup is the last one. The list is that of the status: the daemon need not run.",
+        description =
+                "The newest backup is listed last. The list comes from the status, so the daemon need not be running.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  @|bold ensembled backups kafka-zk -n zookeeper|@",

@@ -7,7 +7,7 @@ import java.util.List;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The arguments of commands on some ensembles, or on all. */
+/** The arguments that select several ensembles, or all of them. */
 final class ChosenEnsembles {
     @Parameters(arity = "0..*", paramLabel = "NAME", description = "Names of ensembles (default: all).")
     private List<String> names = List.of();
@@ -27,7 +27,7 @@ final class ChosenEnsembles {
                 : names.stream().map(ensembles::get).toList();
     }
 
-    /** Whether one is asked for by its name. */
+    /** Whether exactly one ensemble was named. */
     boolean isOne() {
         return names.size() == 1;
     }

@@ -23,24 +23,24 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /**
- * Prints the candidates for the last of the given words, and then a directive, as kubectl expects it from the completion of
- * a plugin. A failure prints no candidates: a shell has no place for its message.
+ * Implements kubectl's completion protocol for plugins: prints the candidates for the last word, followed by a
+ * directive. Failures print no candidates, because a shell cannot display an error during completion.
  */
 @Command(name = "complete", hidden = true, header = "Print the candidates for the last word of a command line.")
 public final class CompleteCommand implements Callable<Integer> {
-    /** The label of parameters that are names of ensembles. */
+    /** The label of parameters that take ensemble names. */
     static final String NAME = "NAME";
 
-    /** The last line of the answer, by which a shell completes names of files if there are no candidates. */
+    /** The directive that lets the shell fall back to file names if there are no candidates. */
     private static final String FILES = ":0";
 
-    /** The last line of the answer, by which it does not. */
+    /** The directive that disables file name completion. */
     private static final String NO_FILES = ":4";
 
-    /** Stands for the last word while the words are parsed, since that may be empty; no option accepts it as a value. */
+    /** Replaces the last word, which may be empty, during parsing. No option accepts it as a value. */
     private static final String PLACEHOLDER = "placeholder";
 
-    @Parameters(arity = "0..*", paramLabel = "WORD", description = "The words behind the name of the program.")
+    @Parameters(arity = "0..*", paramLabel = "WORD", description = "The words after the program name.")
     private List<String> words = List.of();
 
     @Spec
@@ -53,11 +53,13 @@ public final class CompleteCommand implements Callable<Integer> {
         if (!words.isEmpty()) {
             List<String> before = words.subList(0, words.size() - 1);
             String word = words.get(words.size() - 1);
-            // First, because the completion of the model parses other words into the same parameters.
+            // Parse first, because picocli's own completion overwrites the same parameters with other words.
             Optional<CommandSpec> parsed = parsed(before);
             files = parsed.filter(CompleteCommand::endsInPath).isPresent();
             List<String> names = parsed.map(CompleteCommand::names).orElse(List.of());
-            Stream.concat(model(before, word).stream(), names.stream().filter(name -> name.startsWith(word)))
+            Stream.concat(
+                            staticCandidates(before, word).stream(),
+                            names.stream().filter(name -> name.startsWith(word)))
                     .distinct()
                     .sorted()
                     .forEach(out::println);
@@ -67,8 +69,8 @@ public final class CompleteCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** Returns commands, values of options, and options if the word begins with a dash. */
-    private List<String> model(List<String> before, String word) {
+    /** Returns picocli's candidates: commands, option values, and options if the word begins with a dash. */
+    private List<String> staticCandidates(List<String> before, String word) {
         List<String> all = new ArrayList<>(before);
         all.add(word);
         List<CharSequence> endings = new ArrayList<>();
@@ -79,7 +81,7 @@ public final class CompleteCommand implements Callable<Integer> {
                 .toList();
     }
 
-    /** Returns the subcommand, with the placeholder as the last word that it was given; empty if the words do not fit. */
+    /** Parses the words with the placeholder appended, and returns the subcommand; empty if the words are invalid. */
     private Optional<CommandSpec> parsed(List<String> before) {
         List<String> all = new ArrayList<>(before);
         all.add(PLACEHOLDER);
@@ -95,7 +97,7 @@ public final class CompleteCommand implements Callable<Integer> {
         }
     }
 
-    /** Whether the last word is the path of a file. */
+    /** Whether the last word is a file path. */
     private static boolean endsInPath(CommandSpec parsed) {
         return parsed.args().stream()
                 .filter(CompleteCommand::hasPlaceholder)
@@ -104,8 +106,8 @@ public final class CompleteCommand implements Callable<Integer> {
     }
 
     /**
-     * Returns the names of the ensembles if the last word is the name of one. A person waits for them, so they are left out if a cluster does
-     * not answer in time.
+     * Returns the ensemble names if the last word is an ensemble name. The user is waiting, so a slow cluster yields no
+     * names.
      */
     private static List<String> names(CommandSpec parsed) {
         boolean named = parsed.positionalParameters().stream()

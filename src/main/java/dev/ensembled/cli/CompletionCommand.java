@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
             "  @|bold source <(ensembled completion zsh)|@     in ~/.zshrc"
         })
 public final class CompletionCommand implements Callable<Integer> {
-    /** Asks the program for names when the script of picocli, which knows the model, has no candidates. */
+    /** Calls the program for ensemble names when picocli's static script has no candidates. */
     private static final String NAMES =
             """
 
@@ -49,7 +49,7 @@ public final class CompletionCommand implements Callable<Integer> {
     @Spec
     private CommandSpec command;
 
-    /** The shells, as they are written on the command line. */
+    /** The shells, named as on the command line. */
     enum Shell {
         bash,
         zsh
@@ -58,7 +58,7 @@ public final class CompletionCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         PrintWriter out = command.commandLine().getOut();
-        // The script enables completion for bash in zsh itself.
+        // Under zsh, the script enables bash completion compatibility itself.
         out.println("# Completion of ensembled for " + shell);
         out.print(AutoComplete.bash("ensembled", command.root().commandLine()));
         out.print(NAMES.replace("COMMANDS", commandsWithNames()));

@@ -6,25 +6,25 @@ import io.quarkus.runtime.Quarkus;
 import java.io.PrintWriter;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Runs the daemon until it ends. */
+/** Runs the daemon until it exits. */
 final class DaemonRun {
     private DaemonRun() {}
 
-    /** Returns the exit code; a failure to start is printed to the given stream, because the log may go to a file. */
+    /** Returns the exit code. A startup failure is printed to the given stream, because the log may go to a file. */
     static int untilExit(PrintWriter err) {
         HttpClients.allowProxyCredentials();
         AtomicInteger exit = new AtomicInteger();
         Quarkus.run(null, (code, failure) -> {
             exit.set(code);
             if (failure != null) {
-                err.println("ensembled failed to start: " + SafeText.of(rootOf(failure)));
+                err.println("ensembled failed to start: " + SafeText.of(rootMessage(failure)));
                 err.flush();
             }
         });
         return exit.get();
     }
 
-    private static String rootOf(Throwable failure) {
+    private static String rootMessage(Throwable failure) {
         Throwable root = failure;
         while (root.getCause() != null) {
             root = root.getCause();

@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The files of a command that reads them without a network or a cluster, and how it reads them. */
+/** The arguments of the commands that read spec files offline. */
 final class FileArguments {
     private static final String DEFAULT_NAMESPACE = "default";
 
@@ -51,10 +51,13 @@ final class FileArguments {
     @Mixin
     private PolicyOptions installation;
 
-    /** What the files contain; {@code files} is their number. */
+    /** The parsed files, and their number. */
     record Content(int files, ParsedCommit parsed) {}
 
-    /** Reads the files, and prints their notes; empty if an option is invalid or a path cannot be read, which is printed, too. */
+    /**
+     * Reads the files, and prints their warnings. Prints an error and returns empty if an option is invalid or a path
+     * is unreadable.
+     */
     Optional<Content> read(PrintWriter err) {
         Mirror mirror = new Mirror(Optional.ofNullable(imageRepository), Optional.ofNullable(pullSecret));
         if (mirror.problem().isPresent()) {
@@ -73,9 +76,9 @@ final class FileArguments {
             }
         }
         Map<String, Patches.Use> patches = files.patches();
-        // The variable may be absent, or have an empty value.
-        String chosen = namespace == null || namespace.isBlank() ? DEFAULT_NAMESPACE : namespace;
-        ParsedCommit read = new SpecReader(chosen, installation.policy(), mirror).read(files.all(), patches);
+        // The environment variable may be unset or empty.
+        String defaultNamespace = namespace == null || namespace.isBlank() ? DEFAULT_NAMESPACE : namespace;
+        ParsedCommit read = new SpecReader(defaultNamespace, installation.policy(), mirror).read(files.all(), patches);
         CommitSize size = new CommitSize(files.all(), read);
         ParsedCommit parsed = read.with(
                 size.refusal().stream().toList(),

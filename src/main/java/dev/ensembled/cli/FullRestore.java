@@ -21,13 +21,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** What {@link RestoreCommand} does when all data is replaced: it makes the request, and waits for the daemon. Methods return the exit code. */
+/**
+ * The modes of {@link RestoreCommand} that replace all data. Each makes a request, waits for the daemon, and returns
+ * the exit code.
+ */
 record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiting) {
-    private static final int NEEDS_A_PERSON = 3;
+    private static final int ACTION_REQUIRED = 3;
     private static final Duration START_ATTEMPTS = Duration.ofMinutes(1);
 
-    int replaceLostData(EnsembleResource read, Backup backup) {
-        EnsembleResource ensemble = afterStartAttempts(read);
+    int replaceLostData(EnsembleResource initial, Backup backup) {
+        EnsembleResource ensemble = afterStartAttempts(initial);
         RolloutRequests requests = new RolloutRequests(ensembles, Clock.systemUTC());
         requests.requireLostData(ensemble);
         command.progress("backup: " + BackupTable.describe(backup));
@@ -35,28 +38,35 @@ record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiti
                 + " is lost, and every client session expires.");
         command.progress(requests.restore(ensemble, backup));
         releaseStrandedVolumes(ensemble);
-        return waiting.requestOnly ? 0 : settled(ensembles.get(ensemble.id().name()), "the backup");
+        return waiting.requestOnly
+                ? 0
+                : awaitRestore(ensembles.get(ensemble.id().name()), "the backup");
     }
 
-    int recover(EnsembleResource read, int survivor) {
-        EnsembleResource ensemble = afterStartAttempts(read);
+    int recover(EnsembleResource initial, int survivor) {
+        EnsembleResource ensemble = afterStartAttempts(initial);
         RolloutRequests requests = new RolloutRequests(ensembles, Clock.systemUTC());
         requests.requireSurvivor(ensemble, survivor);
         command.progress("All members of " + ensemble.id() + " get the data of member " + survivor
                 + ", which may lack the last acknowledged writes, and every client session expires.");
-        Recovery begun = ensemble.status().memory().recovering();
-        if (begun != null
-                && begun.survivor() != survivor
+        Recovery ongoing = ensemble.status().memory().recovering();
+        if (ongoing != null
+                && ongoing.survivor() != survivor
                 && !ensemble.status().memory().canCancel()) {
-            command.progress("Member " + survivor + " may have the data of member " + begun.survivor()
+            command.progress("Member " + survivor + " may have the data of member " + ongoing.survivor()
                     + " by now; its own is then in the directory aside of its volumes.");
         }
         command.progress(requests.recover(ensemble, survivor));
         releaseStrandedVolumes(ensemble);
-        return waiting.requestOnly ? 0 : settled(ensembles.get(ensemble.id().name()), "member " + survivor);
+        return waiting.requestOnly
+                ? 0
+                : awaitRestore(ensembles.get(ensemble.id().name()), "member " + survivor);
     }
 
-    /** Follows the request, so that the status has the kubectl command if this user lacks the rights. */
+    /**
+     * Called after the request is made, so that the status shows the equivalent kubectl command if this user lacks
+     * permission.
+     */
     private void releaseStrandedVolumes(EnsembleResource ensemble) {
         for (MemberStatus member : RolloutRequests.stranded(ensemble)) {
             List<String> volumes = ensembles.releaseVolumes(ensemble, member.name());
@@ -66,18 +76,21 @@ record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiti
         }
     }
 
-    /** Each time Kubernetes restarts a server that has no data, the gate is member-down instead of data-lost for some seconds. */
+    /**
+     * Waits out start attempts: whenever Kubernetes restarts a server without data, the gate is briefly member-down
+     * instead of data-lost.
+     */
     private EnsembleResource afterStartAttempts(EnsembleResource ensemble) {
-        Predicate<EnsembleResource> isClear = now -> now.status().leader() != null
+        Predicate<EnsembleResource> isConclusive = now -> now.status().leader() != null
                 || !RolloutRequests.stranded(now).isEmpty()
                 || !Summary.of(now).gate().equals(Optional.of(Gate.MEMBER_DOWN));
-        return isClear.test(ensemble)
+        return isConclusive.test(ensemble)
                 ? ensemble
                 : new Awaited(ensembles, START_ATTEMPTS, command::progress)
-                        .until(ensemble, isClear, now -> "waiting for the members that are trying to start");
+                        .until(ensemble, isConclusive, now -> "waiting for the members that are trying to start");
     }
 
-    private int settled(EnsembleResource requested, String source) {
+    private int awaitRestore(EnsembleResource requested, String source) {
         Optional<String> request = requested.requests().restore();
         EnsembleResource last = new Awaited(ensembles, waiting.timeout, command::progress)
                 .until(
@@ -92,7 +105,7 @@ record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiti
             return command.fail("the restore was cancelled");
         }
         if (isHandled(last, request) && isServing(last)) {
-            // It must not bring back this backup when data is lost again
+            // Withdrawn, so that a future data loss does not restore this backup again
             RestoreCommand.withdraw(ensembles, last, Requests.RESTORE);
             command.out().println("done: " + last.id() + " serves the data of " + source);
             return 0;
@@ -102,7 +115,7 @@ record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiti
                     "the ensemble is still without its data; if the CRD is older than the daemon, upgrade it (k8s/base/crd.yaml): "
                             + line(last));
         }
-        return unfinished(last, isAtRest(last));
+        return reportUnfinished(last, isAtRest(last));
     }
 
     int rollBack(EnsembleResource ensemble, Backup backup, boolean yes) {
@@ -126,7 +139,9 @@ record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiti
         }
         String request = requests.rollBack(ensemble, backup);
         command.progress("requested: roll back " + ensemble.id());
-        return waiting.requestOnly ? 0 : rolledBack(ensembles.get(ensemble.id().name()), request);
+        return waiting.requestOnly
+                ? 0
+                : awaitRollback(ensembles.get(ensemble.id().name()), request);
     }
 
     private String rollbackCommand(EnsembleResource ensemble, String time) {
@@ -134,41 +149,43 @@ record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiti
                 + ensemble.id();
     }
 
-    private int rolledBack(EnsembleResource requested, String request) {
-        Predicate<EnsembleResource> isRead = now ->
+    private int awaitRollback(EnsembleResource requested, String request) {
+        Predicate<EnsembleResource> isAcknowledged = now ->
                 isHandled(now, Optional.of(request)) || rollback(now, request).isPresent();
-        Predicate<EnsembleResource> isOver = now -> rollback(now, request)
+        Predicate<EnsembleResource> isFinished = now -> rollback(now, request)
                 .map(rollback -> rollback.failure() != null
                         || (rollback.inProgress()
                                 ? now.status().isTrue("Stalled")
                                         && Summary.of(now).gate().equals(Optional.of(Gate.RESTORE))
                                 : isServing(now) || isAtRest(now)))
-                .orElseGet(() -> isRead.test(now) || !now.requests().restore().equals(Optional.of(request)));
+                .orElseGet(() ->
+                        isAcknowledged.test(now) || !now.requests().restore().equals(Optional.of(request)));
         EnsembleResource last = new Awaited(ensembles, waiting.timeout, command::progress)
-                .until(requested, isOver, now -> isRead.test(now) ? line(now) : "waiting for the daemon");
+                .until(requested, isFinished, now -> isAcknowledged.test(now) ? line(now) : "waiting for the daemon");
         Optional<RollbackStatus> rollback = rollback(last, request);
-        if (isOver.test(last)
+        if (isFinished.test(last)
                 && rollback.filter(RollbackStatus::inProgress).isEmpty()
                 && last.requests().restore().equals(Optional.of(request))) {
             RestoreCommand.withdraw(ensembles, last, Requests.RESTORE);
         }
-        if (isOver.test(last) && rollback.filter(each -> each.failure() == null).isEmpty()) {
+        if (isFinished.test(last)
+                && rollback.filter(each -> each.failure() == null).isEmpty()) {
             return command.fail("not rolled back, and no data was changed: "
                     + rollback.map(each -> SafeText.of(each.failure()))
                             .orElse(
-                                    isRead.test(last)
+                                    isAcknowledged.test(last)
                                             ? "the daemon or the CRD is older than this command: upgrade both (k8s/base/crd.yaml)"
                                             : "the request was withdrawn or replaced"));
         }
         rollback.map(RollbackStatus::undo)
                 .ifPresent(undo -> command.out().println("To undo it: " + rollbackCommand(last, SafeText.of(undo))));
-        if (isOver.test(last)
+        if (isFinished.test(last)
                 && !rollback.orElseThrow().inProgress()
                 && last.status().isTrue("Available")) {
             command.out().println("done: " + last.id() + " serves the data of the backup");
             return 0;
         }
-        return unfinished(last, isOver.test(last));
+        return reportUnfinished(last, isFinished.test(last));
     }
 
     private static Optional<RollbackStatus> rollback(EnsembleResource ensemble, String request) {
@@ -176,7 +193,7 @@ record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiti
                 .filter(rollback -> request.equals(rollback.request()));
     }
 
-    /** Only the daemon knows whether it was in time. */
+    /** Requests the cancellation and waits for the result, because only the daemon knows whether it came in time. */
     int cancel(EnsembleResource ensemble) {
         Optional<String> request =
                 Optional.of(new RolloutRequests(ensembles, Clock.systemUTC()).cancelRestore(ensemble));
@@ -194,7 +211,7 @@ record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiti
                 || (memory.wantedData().isEmpty()
                         && ensemble.requests()
                                 .restore()
-                                .flatMap(asked -> rollback(last, asked))
+                                .flatMap(original -> rollback(last, original))
                                 .map(RollbackStatus::failure)
                                 .isPresent())) {
             command.out()
@@ -203,7 +220,7 @@ record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiti
             return 0;
         }
         if (memory.canCancel()) {
-            return unfinished(last, false);
+            return reportUnfinished(last, false);
         }
         if (memory.restoreSource().isEmpty()
                 && !isHandled(last, ensemble.requests().restore())
@@ -214,11 +231,11 @@ record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiti
         return command.fail(RolloutRequests.tooLate(last));
     }
 
-    private int unfinished(EnsembleResource last, boolean needsAPerson) {
+    private int reportUnfinished(EnsembleResource last, boolean actionRequired) {
         int code = command.fail(
-                (needsAPerson ? "" : "not done within " + waiting.timeout.toSeconds() + " s; it continues: ")
+                (actionRequired ? "" : "not done within " + waiting.timeout.toSeconds() + " s; it continues: ")
                         + line(last));
-        return needsAPerson ? NEEDS_A_PERSON : code;
+        return actionRequired ? ACTION_REQUIRED : code;
     }
 
     private static boolean isLost(EnsembleResource ensemble) {
@@ -236,7 +253,7 @@ record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiti
                 .equals(request);
     }
 
-    /** A change that waits for its window or a person does not keep the restored data from being served. */
+    /** Whether the restored data is being served, even if a change still waits for a window or for the user. */
     private static boolean isServing(EnsembleResource ensemble) {
         EnsembleStatus status = ensemble.status();
         return Summary.of(ensemble).state().isDone()

@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Lists ensembles: what each of them does, and what holds it. */
+/** Lists ensembles with their state, and what blocks them. */
 @Command(
         name = "get",
         header = "List ensembles and their state.",
@@ -34,7 +34,7 @@ public final class GetCommand extends TargetCommand {
             description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
     private Format format;
 
-    /** The formats, as they are written on the command line. */
+    /** The output formats, named as on the command line. */
     enum Format {
         table,
         wide,
@@ -73,7 +73,7 @@ public final class GetCommand extends TargetCommand {
         };
     }
 
-    /** One resource if one name was given, otherwise a list, as kubectl prints them. */
+    /** Like kubectl, returns a single resource if one name was given, and a list otherwise. */
     private com.fasterxml.jackson.databind.JsonNode tree(List<EnsembleResource> found) {
         return chosen.isOne()
                 ? found.get(0).resource()

@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What the rollouts of one ensemble did. */
+/** Shows the rollout history of one ensemble. */
 @Command(
         name = "history",
         header = "Show what the rollouts of an ensemble did, commit by commit and step by step.",
@@ -32,7 +32,7 @@ public final class HistoryCommand extends NamedCommand {
             paramLabel = "NUMBER",
             defaultValue = "10",
             description = "The newest commits to show (default: ${DEFAULT-VALUE}).")
-    private int most;
+    private int limit;
 
     @Mixin
     private OutputOption output;
@@ -40,7 +40,7 @@ public final class HistoryCommand extends NamedCommand {
     @Override
     int run(Ensembles ensembles, EnsembleResource ensemble) {
         List<RecordedCommit> all = ensembles.history(ensemble).commits();
-        List<RecordedCommit> newest = all.subList(Math.max(0, all.size() - Math.max(0, most)), all.size());
+        List<RecordedCommit> newest = all.subList(Math.max(0, all.size() - Math.max(0, limit)), all.size());
         if (output.isJson()) {
             out().println(json(newest));
         } else if (newest.isEmpty()) {

@@ -81,7 +81,7 @@ public final class LocalCommand implements Callable<Integer> {
         return Optional.ofNullable(System.getenv("ENSEMBLED_GIT_URI")).filter(url -> !url.isBlank());
     }
 
-    /** Commands in other directories find this daemon until the process ends. It serves without that, too. */
+    /** Lets commands in other directories find this daemon. A failure is not fatal. */
     private void register(UserDaemons.Entry daemon) {
         UserDaemons daemons = UserDaemons.ofThisUser();
         try {
@@ -94,7 +94,7 @@ public final class LocalCommand implements Callable<Integer> {
         }
     }
 
-    /** The launcher sets the directory of the project. */
+    /** The launcher sets {@code ensembled.home} to the project directory. */
     private static Path sample() {
         return Path.of(System.getProperty("ensembled.home", ".")).resolve("config-repo-sample");
     }
@@ -113,7 +113,7 @@ public final class LocalCommand implements Callable<Integer> {
         try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             return socket.isBound();
         } catch (IOException e) {
-            return false; // another process uses it
+            return false; // the port is in use
         }
     }
 }

@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/** The directory that contains everything of the local platform. */
+/** The state directory of local mode. */
 public record LocalDirectory(Path dir) {
 
-    /** The directory cannot be used; the message says what to do. */
+    /** Thrown when the directory cannot be used. The message says what to do. */
     static final class UnusableException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -21,10 +21,10 @@ public record LocalDirectory(Path dir) {
     }
 
     /**
-     * Creates the directory, and its configuration repository if it is to have one, unless they exist.
+     * Creates the directory and, if requested, its configuration repository, unless they exist.
      *
-     * @param sample the files of the first commit of the repository; empty if the daemon follows another one
-     * @throws UnusableException if the directory cannot be written to, or another daemon uses it
+     * @param sample the files for the repository's first commit; empty if the daemon follows a different repository
+     * @throws UnusableException if the directory is not writable, or another daemon uses it
      */
     static LocalDirectory prepare(Path dir, Optional<Path> sample) {
         Path absolute = dir.toAbsolutePath().normalize();
@@ -43,7 +43,7 @@ public record LocalDirectory(Path dir) {
         }
     }
 
-    /** Returns the properties with which the daemon uses this directory. */
+    /** Returns the properties that configure the daemon to use this directory. */
     public Map<String, String> settings(int httpPort) {
         return Map.ofEntries(
                 Map.entry("ensembled.platform", "local"),

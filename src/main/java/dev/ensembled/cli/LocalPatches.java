@@ -20,11 +20,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds the patches around files on disk. The kustomization of a patch need not be among the files that a command is given: it may
- * be in a directory above the file, or anywhere in its Git working tree.
+ * Finds out which files on disk are Kustomize patches. The kustomization that refers to a patch need not be among a
+ * command's arguments: it may be in a parent directory, or anywhere in the same Git working tree.
  */
 final class LocalPatches extends SimpleFileVisitor<Path> {
-    /** A working tree may be a whole home directory. The directories above a file are searched in any case. */
+    /**
+     * Limits the walk, because a working tree may be a whole home directory. Parent directories are always searched.
+     */
     private static final int MAX_ENTRIES = 200_000;
 
     private final Set<String> kustomizations = new HashSet<>();
@@ -33,7 +35,7 @@ final class LocalPatches extends SimpleFileVisitor<Path> {
 
     private LocalPatches() {}
 
-    /** Takes real paths, and returns the patches by their real paths. */
+    /** Returns the patches found around these files, by path. All paths are real paths. */
     static Map<Path, Patches.Use> around(Collection<Path> files) {
         LocalPatches search = new LocalPatches();
         Set<Path> seen = new HashSet<>();
@@ -63,7 +65,7 @@ final class LocalPatches extends SimpleFileVisitor<Path> {
         }
     }
 
-    /** A kustomization may have any text in place of a path. */
+    /** A kustomization may contain arbitrary text where a path is expected. */
     private static Optional<Path> file(String name) {
         try {
             return Optional.of(Path.of(name)).filter(Path::isAbsolute).filter(Files::isRegularFile);
@@ -100,12 +102,12 @@ final class LocalPatches extends SimpleFileVisitor<Path> {
     }
 
     @Override
-    public FileVisitResult visitFileFailed(Path path, IOException why) {
+    public FileVisitResult visitFileFailed(Path path, IOException failure) {
         return FileVisitResult.CONTINUE;
     }
 
     @Override
-    public FileVisitResult postVisitDirectory(Path directory, IOException why) {
+    public FileVisitResult postVisitDirectory(Path directory, IOException failure) {
         return FileVisitResult.CONTINUE;
     }
 }

@@ -4,7 +4,7 @@ import dev.ensembled.client.EnsembleResource;
 import dev.ensembled.client.Ensembles;
 import picocli.CommandLine.Parameters;
 
-/** A command on one ensemble. */
+/** A command that acts on one named ensemble. */
 abstract class NamedCommand extends TargetCommand {
     @Parameters(paramLabel = "NAME", description = "The name of the ensemble.")
     private String name;

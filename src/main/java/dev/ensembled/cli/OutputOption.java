@@ -2,7 +2,7 @@ package dev.ensembled.cli;
 
 import picocli.CommandLine.Option;
 
-/** The option of commands that print a text for people, or JSON for programs. */
+/** The option that selects text or JSON output. */
 final class OutputOption {
     @Option(
             names = {"-o", "--output"},
@@ -11,7 +11,7 @@ final class OutputOption {
             description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
     private Format format;
 
-    /** The formats, as they are written on the command line. */
+    /** The output formats, named as on the command line. */
     enum Format {
         text,
         json

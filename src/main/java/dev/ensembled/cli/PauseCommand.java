@@ -22,7 +22,7 @@ public final class PauseCommand extends NamedCommand {
             names = "--reason",
             paramLabel = "TEXT",
             defaultValue = "",
-            description = "Why, for the people who read the status.")
+            description = "The reason, which the status shows.")
     private String reason;
 
     @Override

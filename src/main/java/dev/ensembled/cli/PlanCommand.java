@@ -78,7 +78,7 @@ public final class PlanCommand implements Callable<Integer> {
     @Spec
     private CommandSpec command;
 
-    /** The formats, as they are written on the command line. */
+    /** The output formats, named as on the command line. */
     enum Format {
         text,
         json,
@@ -89,7 +89,7 @@ public final class PlanCommand implements Callable<Integer> {
     public Integer call() {
         try (DaemonApi api = open()) {
             PlannedFiles files = new PlannedFiles(paths);
-            CommitPlan plan = files.asked(api.plan(files.request(source)));
+            CommitPlan plan = files.filter(api.plan(files.request(source)));
             print(plan);
             return plan.result().exitCode();
         } catch (TargetException e) {

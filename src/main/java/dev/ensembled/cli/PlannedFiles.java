@@ -20,19 +20,19 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The files of a working tree that the daemon needs for a plan.
+ * Selects the files of a working tree that the daemon needs for a plan.
  *
- * <p>If only spec files are named, they are sent alone. For a directory, a file that is gone and a file that the daemon does
- * not read, the whole working tree is sent, since only that shows which ensembles are no longer defined anywhere. The same goes for a
- * patch, which the daemon recognizes by its kustomization.
+ * <p>If only spec files are named, only they are sent. If a directory, a deleted file or a file that the daemon ignores
+ * is named, the whole working tree is sent, since only the whole tree shows which ensembles are no longer defined
+ * anywhere. The same applies to a patch, which the daemon recognizes by its kustomization.
  */
 final class PlannedFiles {
-    /** From this size on, files without ensembles are sent without their text. As JSON, a text is longer. */
+    /** Above this size, files without ensembles are sent without their content. The margin allows for JSON escaping. */
     private static final long MAX_CHARACTERS = PlanRequest.MAX_BYTES / 2;
 
     private final WorkingTree tree;
 
-    /** The paths in the repository that the plan is about. */
+    /** The repository paths to which the plan is limited. */
     private final List<String> named = new ArrayList<>();
 
     private final SpecFiles read = new SpecFiles(true);
@@ -40,14 +40,16 @@ final class PlannedFiles {
     private final boolean complete;
     private final boolean everything;
 
-    /** Whether a file that is not here may be in the repository, so that nothing follows from its absence. */
+    /**
+     * Whether the repository may have files that are not visible here, so that a missing file does not imply a removal.
+     */
     private final boolean partial;
 
     /**
      * Reads the files.
      *
-     * @param paths that the plan is about; empty for the whole working tree
-     * @throws TargetException if they are not in one working tree
+     * @param paths the paths to plan for; empty for the whole working tree
+     * @throws TargetException if the paths are not all in one working tree
      */
     PlannedFiles(List<Path> paths) throws IOException {
         Path start = paths.isEmpty() ? Path.of("") : paths.get(0);
@@ -56,7 +58,7 @@ final class PlannedFiles {
                         start.toAbsolutePath() + " is not in a Git working tree, from which files get their paths:"
                                 + " run the command in a clone of the repository",
                         null));
-        boolean alone = !paths.isEmpty();
+        boolean onlySpecFiles = !paths.isEmpty();
         boolean limited = true;
         for (Path path : paths) {
             String name = nameOf(path);
@@ -64,12 +66,12 @@ final class PlannedFiles {
             Optional<String> ignored = Files.isRegularFile(path) && !SpecFileName.isKustomization(name)
                     ? SpecFileName.objection(name.substring(name.lastIndexOf('/') + 1))
                     : Optional.empty();
-            ignored.ifPresent(why -> read.leaveOut(Path.of(name), why));
-            alone &= Files.isRegularFile(path) && ignored.isEmpty();
+            ignored.ifPresent(reason -> read.warnIgnored(Path.of(name), reason));
+            onlySpecFiles &= Files.isRegularFile(path) && ignored.isEmpty();
             limited &= ignored.isEmpty();
         }
         boolean kustomized = addPatches();
-        complete = !alone || kustomized;
+        complete = !onlySpecFiles || kustomized;
         everything = !limited || named.isEmpty() || named.contains("");
         if (complete) {
             read.add(tree.root(), Path.of(""));
@@ -86,19 +88,20 @@ final class PlannedFiles {
         }
     }
 
-    /** Adds the patches of the named kustomizations to the plan, and returns whether it is about any patch. */
+    /** Adds the patches of the named kustomizations to the plan, and returns whether the plan involves any patch. */
     private boolean addPatches() {
-        Set<Path> asked = named.stream().map(tree.root()::resolve).collect(Collectors.toSet());
+        Set<Path> namedPaths = named.stream().map(tree.root()::resolve).collect(Collectors.toSet());
         Map<Path, Patches.Use> patches = LocalPatches.around(
-                asked.stream().filter(path -> !path.equals(tree.root())).toList());
-        List<String> concerned = patches.keySet().stream()
+                namedPaths.stream().filter(path -> !path.equals(tree.root())).toList());
+        List<String> affected = patches.keySet().stream()
                 .filter(patch -> patch.startsWith(tree.root()))
-                .filter(patch -> asked.contains(patch)
-                        || asked.stream().anyMatch(Path.of(patches.get(patch).kustomization())::startsWith))
+                .filter(patch -> namedPaths.contains(patch)
+                        || namedPaths.stream()
+                                .anyMatch(Path.of(patches.get(patch).kustomization())::startsWith))
                 .map(tree::pathOf)
                 .toList();
-        named.addAll(concerned);
-        return !concerned.isEmpty();
+        named.addAll(affected);
+        return !affected.isEmpty();
     }
 
     private String nameOf(Path path) throws IOException {
@@ -110,23 +113,23 @@ final class PlannedFiles {
     }
 
     /**
-     * Returns the request for the plan.
+     * Builds the plan request.
      *
-     * @param source to which the files would be pushed; null if there is only one
-     * @throws TargetException if the daemon would refuse the commit as a whole
+     * @param source the source to which the files would be pushed; null if there is only one
+     * @throws TargetException if the daemon would reject the whole commit
      */
     PlanRequest request(String source) {
         List<SourceFile> all = read.all();
         List<SourceFile> sent = all;
         if (all.stream().mapToLong(file -> file.text().length()).sum() > MAX_CHARACTERS) {
             sent = all.stream().map(SourceFile::withoutOtherKinds).toList();
-            List<SourceFile> usual = all.stream()
+            List<SourceFile> specs = all.stream()
                     .filter(file -> SpecFileName.objection(file.path()).isEmpty())
                     .toList();
             CommitSize size = new CommitSize(
-                    usual,
+                    specs,
                     new SpecReader("default", Set.of())
-                            .read(usual.stream()
+                            .read(specs.stream()
                                     .map(SourceFile::withoutOtherKinds)
                                     .toList()));
             size.refusal().ifPresent(refusal -> {
@@ -143,11 +146,11 @@ final class PlannedFiles {
     }
 
     /**
-     * Returns the part of the answer that was asked for, with the notes about files that the daemon does not read.
+     * Limits the plan to the named paths, and adds the warnings about files that the daemon ignores.
      *
-     * @throws TargetException if a path does not exist, and nothing that is known came from it
+     * @throws TargetException if a path does not exist, and no known ensemble was defined there
      */
-    CommitPlan asked(CommitPlan plan) {
+    CommitPlan filter(CommitPlan plan) {
         for (String name : named) {
             if (!partial
                     && Files.notExists(tree.root().resolve(name))
@@ -156,11 +159,11 @@ final class PlannedFiles {
                         name + " does not exist, and no ensemble was defined there: check the path", null);
             }
         }
-        CommitPlan asked = everything || !complete
+        CommitPlan filtered = everything || !complete
                 ? plan
                 : plan.about(file -> named.stream().anyMatch(name -> isIn(name, file)));
         read.notes().forEach(note -> notes.add(note.toString()));
-        return asked.with(notes);
+        return filtered.with(notes);
     }
 
     private static boolean wasIn(String name, EnsemblePlan plan) {

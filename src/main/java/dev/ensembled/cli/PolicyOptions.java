@@ -12,7 +12,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** What the installation allows, with the names and defaults of the daemon's own settings. */
+/** The options that mirror the daemon's policy settings, with the same names and defaults. */
 final class PolicyOptions {
     @Option(
             names = "--namespaces",
@@ -27,7 +27,7 @@ final class PolicyOptions {
     @Option(
             names = "--pod-security",
             paramLabel = "LEVEL",
-            converter = Level.class,
+            converter = PodSecurityConverter.class,
             defaultValue = "${env:ENSEMBLED_POD_SECURITY:-restricted}",
             description = "Level of the Pod Security Standards: restricted, baseline or privileged (default:"
                     + " $ENSEMBLED_POD_SECURITY, or restricted).")
@@ -36,7 +36,7 @@ final class PolicyOptions {
     @Option(
             names = "--jvm-options",
             paramLabel = "WHICH",
-            converter = Which.class,
+            converter = JvmOptionsConverter.class,
             defaultValue = "${env:ENSEMBLED_JVM_OPTIONS:-safe}",
             description = "Allowed JVM options: safe or any (default: $ENSEMBLED_JVM_OPTIONS, or safe).")
     private JvmOptions jvmOptions;
@@ -61,7 +61,7 @@ final class PolicyOptions {
     @Option(
             names = "--exposure",
             paramLabel = "WHERE",
-            converter = Where.class,
+            converter = ExposureConverter.class,
             defaultValue = "${env:ENSEMBLED_EXPOSURE:-cluster}",
             description =
                     "Where ensembles may be reachable: cluster or external (default: $ENSEMBLED_EXPOSURE, or cluster).")
@@ -78,7 +78,7 @@ final class PolicyOptions {
                 exposure);
     }
 
-    /** A variable with an empty value names nothing. */
+    /** An empty environment variable yields an empty set. */
     private static Set<String> names(Set<String> given) {
         return given == null
                 ? Set.of()
@@ -88,7 +88,7 @@ final class PolicyOptions {
                         .collect(Collectors.toSet());
     }
 
-    /** The strictest value is declared first, and applies if a variable has an empty value. */
+    /** Blank text selects the first constant, which is the strictest. */
     private static <E extends Enum<E>> E parse(Class<E> type, String text) {
         if (text.isBlank()) {
             return type.getEnumConstants()[0];
@@ -103,21 +103,21 @@ final class PolicyOptions {
         }
     }
 
-    private static final class Level implements ITypeConverter<PodSecurity> {
+    private static final class PodSecurityConverter implements ITypeConverter<PodSecurity> {
         @Override
         public PodSecurity convert(String text) {
             return parse(PodSecurity.class, text);
         }
     }
 
-    private static final class Where implements ITypeConverter<Exposure> {
+    private static final class ExposureConverter implements ITypeConverter<Exposure> {
         @Override
         public Exposure convert(String text) {
             return parse(Exposure.class, text);
         }
     }
 
-    private static final class Which implements ITypeConverter<JvmOptions> {
+    private static final class JvmOptionsConverter implements ITypeConverter<JvmOptions> {
         @Override
         public JvmOptions convert(String text) {
             return parse(JvmOptions.class, text);

@@ -1,6 +1,6 @@
 package dev.ensembled.cli;
 
-/** The name by which a person starts this program. */
+/** The name under which the user invoked this program. */
 public final class Program {
     private Program() {}
 

@@ -6,10 +6,10 @@ import dev.ensembled.client.RolloutRequests;
 import java.time.Clock;
 import picocli.CommandLine.Command;
 
-/** Asks to reconcile now, although no maintenance window is open. */
+/** Requests a reconciliation outside the maintenance windows. */
 @Command(
         name = "reconcile",
-        header = "Go ahead now, although no maintenance window is open.",
+        header = "Roll out now, even if no maintenance window is open.",
         description = {
             "Maintenance windows are skipped until the current spec is rolled out. No other gate is skipped.",
             "Sets the annotation ensembled.dev/reconcile-now."

@@ -24,8 +24,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /**
- * Prints the objects that the daemon would apply for the ensembles in files, as YAML documents. The output depends on the
- * files and on this version only: fields are sorted, and nothing of it is a time or random.
+ * Prints the objects that the daemon would apply for the given ensemble files, as YAML documents. The output is
+ * deterministic for a given version: fields are sorted, and there are no timestamps or random values.
  */
 @Command(
         name = "render",

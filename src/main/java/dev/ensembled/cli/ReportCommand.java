@@ -21,15 +21,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Writes what a bug report needs. */
+/** Writes a diagnostic archive for a bug report. */
 @Command(
         name = "report",
         header = "Write an archive for a bug report.",
         description = {
             "Collects versions, the resources with status and history, objects, events, the last log lines of the daemon and of"
-                    + " the servers, and what the servers answer. What cannot be read is listed in the archive. Changes nothing.",
+                    + " the servers, and the servers' responses. Anything unreadable is listed in the archive. Changes nothing.",
             "",
-            "Secrets are not read, and what looks like a secret is removed from the rest. The data of znodes is not in it. Look through"
+            "Secrets are not read, and anything that looks like a secret is redacted. Znode data is not included. Review"
                     + " the archive before you send it."
         },
         footerHeading = "%nExamples:%n",
@@ -90,13 +90,13 @@ public final class ReportCommand extends TargetCommand {
         return 0;
     }
 
-    /** Without the ensembles, the daemon's log says the most. */
+    /** Returns an empty list on failure, because a report with only the daemon's log is still useful. */
     private List<EnsembleResource> chosen(Ensembles ensembles, Report report) {
         try {
             List<EnsembleResource> found = chosen.in(ensembles);
             if (found.isEmpty()) {
                 throw new TargetException(
-                        "there is none here: choose a namespace with -n, or all of them with -A", null);
+                        "no ensembles found: choose a namespace with -n, or all of them with -A", null);
             }
             return found;
         } catch (TargetException e) {
@@ -138,6 +138,6 @@ public final class ReportCommand extends TargetCommand {
             unread.forEach((name, reason) -> out().println("  " + name + ": " + SafeText.of(reason)));
         }
         out().println(
-                        "What looks like a secret was removed. Names and addresses are in it: look through it before you send it.");
+                        "Likely secrets were redacted. The archive contains names and addresses: review it before you send it.");
     }
 }

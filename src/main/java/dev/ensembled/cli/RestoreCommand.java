@@ -31,12 +31,12 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-/** Brings back the data of a backup: all of it for an ensemble that lost its own or is rolled back, or a part of it into a running one. */
+/** Restores a backup: either all data, after a data loss or for a rollback, or a subtree into a running ensemble. */
 @Command(
         name = "restore",
         header = "Restore a backup, or a subtree of it.",
         description = {
-            "With --path, compares a znode and all below it with the backup, and changes nothing without --yes. Znodes that the"
+            "With --path, compares a znode and its descendants with the backup, and changes nothing without --yes. Znodes that the"
                     + " backup does not have are never deleted.",
             "Without --path, an ensemble that has lost its data (gate data-lost) is restored from the backup; what was"
                     + " written after the backup began is lost. With --from-member, it gets the data of a member that still has its own.",
@@ -68,8 +68,8 @@ public final class RestoreCommand extends NamedCommand {
             paramLabel = "TIME",
             converter = TimeConverter.class,
             description =
-                    "latest, or a time such as 2026-12-24T03:00:00Z, of which the newest backup until then is taken. Required, except with --from-member or --cancel.")
-    private String which;
+                    "latest, or a time such as 2026-12-24T03:00:00Z to select the newest backup up to that time. Required, except with --from-member or --cancel.")
+    private String backupTime;
 
     @Option(
             names = "--from-member",
@@ -81,14 +81,14 @@ public final class RestoreCommand extends NamedCommand {
             names = "--path",
             paramLabel = "PATH",
             converter = PathConverter.class,
-            description = "Znode to compare, with all below it, such as /kafka/config.")
+            description = "Root of the subtree to compare, such as /kafka/config.")
     private String path;
 
     @Option(
             names = "--roll-back",
             paramLabel = "NAMESPACE/NAME",
             description = "Replace all data of this healthy ensemble; name it again to confirm.")
-    private String rolledBack;
+    private String rollbackTarget;
 
     @Option(names = "--yes", description = "With --path: create what is missing. With --roll-back: carry out the plan.")
     private boolean yes;
@@ -113,7 +113,9 @@ public final class RestoreCommand extends NamedCommand {
         }
     }
 
-    /** Slashes that are missing at the beginning, doubled or at the end change no meaning. An empty text is not the root. */
+    /**
+     * Normalizes leading, repeated and trailing slashes. An empty path is rejected instead of being read as the root.
+     */
     static final class PathConverter implements ITypeConverter<String> {
         @Override
         public String convert(String text) {
@@ -138,8 +140,8 @@ public final class RestoreCommand extends NamedCommand {
 
     @Override
     int run(Ensembles ensembles, EnsembleResource ensemble) {
-        invalidArguments(ensemble).ifPresent(why -> {
-            throw new ParameterException(command.commandLine(), why);
+        invalidArguments(ensemble).ifPresent(message -> {
+            throw new ParameterException(command.commandLine(), message);
         });
         FullRestore full = new FullRestore(this, ensembles, waiting);
         if (cancel) {
@@ -149,54 +151,54 @@ public final class RestoreCommand extends NamedCommand {
         if (survivor != null) {
             return full.recover(ensemble, survivor);
         }
-        Backup backup = ensemble.backup(which);
-        if (rolledBack != null) {
-            // The plan named this time, and retention may have deleted that backup since.
-            if (yes && !backup.time().equals(Instant.parse(which).toString())) {
-                return fail("no backup of " + ensemble.id() + " has the time " + which
+        Backup backup = ensemble.backup(backupTime);
+        if (rollbackTarget != null) {
+            // The plan printed this time, but retention may have deleted that backup since.
+            if (yes && !backup.time().equals(Instant.parse(backupTime).toString())) {
+                return fail("no backup of " + ensemble.id() + " has the time " + backupTime
                         + ": omit --yes for a plan with the one before it");
             }
             return full.rollBack(ensemble, backup, yes);
         }
-        return path == null ? full.replaceLostData(ensemble, backup) : restorePart(ensembles, ensemble, backup);
+        return path == null ? full.replaceLostData(ensemble, backup) : restoreSubtree(ensembles, ensemble, backup);
     }
 
     private Optional<String> invalidArguments(EnsembleResource ensemble) {
         if (cancel) {
             return Optional.of("--cancel takes no --backup, --from-member, --path, --roll-back, --yes or --overwrite")
-                    .filter(why -> survivor != null || choosesABackup());
+                    .filter(message -> survivor != null || hasBackupOptions());
         }
         if (survivor != null) {
             return Optional.of("--from-member takes no --backup, --path, --roll-back, --yes or --overwrite")
-                    .filter(why -> choosesABackup());
+                    .filter(message -> hasBackupOptions());
         }
-        if (which == null) {
+        if (backupTime == null) {
             return Optional.of("Missing required option: '--backup=TIME'");
         }
-        if (path == null && (overwrite || (yes && rolledBack == null))) {
+        if (path == null && (overwrite || (yes && rollbackTarget == null))) {
             return Optional.of(overwrite ? "--overwrite needs --path" : "--yes needs --path or --roll-back");
         }
-        if (rolledBack == null) {
+        if (rollbackTarget == null) {
             return Optional.empty();
         }
         if (path != null) {
             return Optional.of("--roll-back replaces all data, and --path a part of it: choose one");
         }
-        if (!rolledBack.equals(ensemble.id().toString())
-                && !rolledBack.equals(ensemble.id().name())) {
+        if (!rollbackTarget.equals(ensemble.id().toString())
+                && !rollbackTarget.equals(ensemble.id().name())) {
             return Optional.of(
-                    "--roll-back names " + Findings.oneLine(rolledBack) + ", but the ensemble is " + ensemble.id());
+                    "--roll-back names " + Findings.oneLine(rollbackTarget) + ", but the ensemble is " + ensemble.id());
         }
         return Optional.of(
                         "a rollback needs the time of its backup, since the latest one may change: omit --yes for a plan with that time")
-                .filter(why -> yes && which.equals(RestoreSpec.LATEST));
+                .filter(message -> yes && backupTime.equals(RestoreSpec.LATEST));
     }
 
-    private boolean choosesABackup() {
-        return which != null || path != null || rolledBack != null || yes || overwrite;
+    private boolean hasBackupOptions() {
+        return backupTime != null || path != null || rollbackTarget != null || yes || overwrite;
     }
 
-    private int restorePart(Ensembles ensembles, EnsembleResource ensemble, Backup backup) {
+    private int restoreSubtree(Ensembles ensembles, EnsembleResource ensemble, Backup backup) {
         byte[] secret = new byte[SECRET_BYTES];
         new SecureRandom().nextBytes(secret);
         SubtreeRequest request = new SubtreeRequest(
@@ -216,7 +218,7 @@ public final class RestoreCommand extends NamedCommand {
         }
     }
 
-    /** The request is handled: if it cannot be withdrawn, the command has succeeded all the same. */
+    /** Withdraws a request that has been handled. A failure is ignored, because the command itself has succeeded. */
     static void withdraw(Ensembles ensembles, EnsembleResource ensemble, String request) {
         try {
             ensembles.request(ensemble, request, Optional.empty());
@@ -225,7 +227,7 @@ public final class RestoreCommand extends NamedCommand {
         }
     }
 
-    /** Prints ten lines at most, however long it takes. */
+    /** Prints progress in steps of 10%. */
     private void progress(SubtreeReport report) {
         long tenths = report.total() == 0 ? 0 : 10 * report.compared() / report.total();
         if (tenths > tenthsShown && !report.done()) {
@@ -234,7 +236,10 @@ public final class RestoreCommand extends NamedCommand {
         }
     }
 
-    /** @param time of the backup, so that the next command means the one that was compared */
+    /**
+     * Prints the result. The suggested commands name the backup's exact time, so that they use the backup that was
+     * compared.
+     */
     private int print(SubtreeReport report, String time) {
         out().println(path + " and below it:");
         SubtreeText.of(report, !yes).forEach(out()::println);

@@ -6,12 +6,12 @@ import dev.ensembled.client.RolloutRequests;
 import java.time.Clock;
 import picocli.CommandLine.Command;
 
-/** Ends a pause that a request began. */
+/** Lifts a pause that was set by a request. */
 @Command(
         name = "resume",
         header = "End a pause.",
         description = {
-            "Removes the annotation ensembled.dev/paused. A pause by spec.rollout.paused ends with a push only."
+            "Removes the annotation ensembled.dev/paused. A pause set by spec.rollout.paused can only be lifted by a push."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {" 0:no request pauses the rollout", " 1:the spec pauses the rollout, or it cannot be changed"},

@@ -25,16 +25,16 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Reads spec files from a working directory by the same rules by which the Git source reads them from a commit: YAML files
- * at any depth; files and directories whose names begin with a dot are skipped; links and submodules are not followed. What
- * is skipped and looks like an ensemble gets a note, since its author expects it to have an effect.
+ * Reads spec files from disk by the same rules that the Git source applies to a commit: YAML files at any depth are
+ * read, hidden files and directories are skipped, and links and submodules are not followed. Anything skipped that
+ * looks like an ensemble produces a warning, since its author expects it to take effect.
  */
 final class SpecFiles {
-    /** How many bytes of a larger file the Git source reads, to find out whether the file mentions an ensemble. */
-    private static final int LARGEST_SEEN = 4 * 1024 * 1024;
+    /** How much of an oversized file the Git source scans for a mention of an ensemble. */
+    private static final int MAX_SCANNED_BYTES = 4 * 1024 * 1024;
 
-    /** Enough for the kind of a resource, in files that are not read. */
-    private static final int BEGINNING = 4 * 1024;
+    /** Enough bytes to find the resource kind in a file that is otherwise ignored. */
+    private static final int HEAD_BYTES = 4 * 1024;
 
     private final SortedMap<Path, SourceFile> files = new TreeMap<>();
     private final Set<Violation> notes = new LinkedHashSet<>();
@@ -46,9 +46,9 @@ final class SpecFiles {
     }
 
     /**
-     * Creates a reader that has not read anything.
+     * Creates an empty reader.
      *
-     * @param withHidden whether hidden directories are read, too, since the daemon may follow one of them
+     * @param withHidden whether to read hidden directories too, since the daemon may be configured to follow one
      */
     SpecFiles(boolean withHidden) {
         this.withHidden = withHidden;
@@ -59,77 +59,77 @@ final class SpecFiles {
         return Collections.unmodifiableList(new ArrayList<>(files.values()));
     }
 
-    /** Returns those of the files that are patches, by the paths by which people know them. */
+    /** Returns the files that are patches, by display path. */
     Map<String, Patches.Use> patches() {
         Map<String, Patches.Use> patches = new HashMap<>();
         LocalPatches.around(files.keySet()).forEach((real, use) -> {
             if (files.containsKey(real)) {
-                String shown = files.get(real).path();
-                Path kustomization = Path.of(shown)
+                String displayPath = files.get(real).path();
+                Path kustomization = Path.of(displayPath)
                         .resolveSibling(real.getParent().relativize(Path.of(use.kustomization())))
                         .normalize();
-                patches.put(shown, new Patches.Use(kustomization.toString(), use.targetsEnsembles()));
+                patches.put(displayPath, new Patches.Use(kustomization.toString(), use.targetsEnsembles()));
             }
         });
         return patches;
     }
 
-    /** Returns which of the files the daemon does not read, and why. */
+    /** Returns the warnings about files that the daemon ignores. */
     List<Violation> notes() {
         return List.copyOf(notes);
     }
 
     /**
-     * Adds a file, whatever its name, or the spec files in a directory, whatever the directory's name.
+     * Adds a file, or the spec files in a directory. The path itself is accepted whatever its name.
      *
-     * @param shown the path by which people know it
+     * @param displayPath the path to show in messages
      * @throws IOException if the path does not exist or cannot be read
      */
-    void add(Path path, Path shown) throws IOException {
+    void add(Path path, Path displayPath) throws IOException {
         Path real = WorkingTree.real(path);
         String name = String.valueOf(real.getFileName());
         if (Files.isDirectory(path)) {
             boolean inTree = WorkingTree.around(path).isPresent();
-            Files.walkFileTree(path.toRealPath(), new Visitor(path.toRealPath(), shown, inTree));
+            Files.walkFileTree(path.toRealPath(), new Visitor(path.toRealPath(), displayPath, inTree));
         } else if (Files.isSymbolicLink(path) && SpecFileName.isYaml(name)) {
-            files.putIfAbsent(real, linked(path, shown));
+            files.putIfAbsent(real, linked(path, displayPath));
         } else {
-            files.putIfAbsent(real, read(path, shown));
-            // Standard input and the pipes of a shell are links.
+            files.putIfAbsent(real, read(path, displayPath));
+            // Standard input and shell pipes appear as links.
             SpecFileName.objection(name)
-                    .filter(why -> !Files.isSymbolicLink(path))
-                    .ifPresent(why -> leaveOut(shown, why));
+                    .filter(reason -> !Files.isSymbolicLink(path))
+                    .ifPresent(reason -> warnIgnored(displayPath, reason));
         }
     }
 
-    /** Whether a directory could not be read, which may have specs. */
+    /** Whether a directory that may contain specs could not be read. */
     boolean isIncomplete() {
         return incomplete;
     }
 
-    /** Notes that the daemon does not read a file or directory. */
-    void leaveOut(Path shown, String why) {
-        notes.add(new Violation(shown.toString(), 1, 1, "", "is not read by the daemon, because " + why));
+    /** Warns that the daemon ignores a file or directory. */
+    void warnIgnored(Path displayPath, String reason) {
+        notes.add(new Violation(displayPath.toString(), 1, 1, "", "is not read by the daemon, because " + reason));
     }
 
-    private static SourceFile read(Path path, Path shown) throws IOException {
-        byte[] content = beginning(path, LARGEST_SEEN);
+    private static SourceFile read(Path path, Path displayPath) throws IOException {
+        byte[] content = head(path, MAX_SCANNED_BYTES);
         return content.length > YamlText.MAX_BYTES
                 ? SourceFile.refused(
-                        shown.toString(),
+                        displayPath.toString(),
                         "the file exceeds " + YamlText.MAX_BYTES + " bytes: split it into several files",
                         content)
-                : SourceFile.of(shown.toString(), content);
+                : SourceFile.of(displayPath.toString(), content);
     }
 
-    private static SourceFile linked(Path path, Path shown) throws IOException {
+    private static SourceFile linked(Path path, Path displayPath) throws IOException {
         return SourceFile.refused(
-                shown.toString(),
+                displayPath.toString(),
                 "this is a symbolic link, which is not followed: replace it with the file",
-                Files.isRegularFile(path) ? beginning(path, LARGEST_SEEN) : new byte[0]);
+                Files.isRegularFile(path) ? head(path, MAX_SCANNED_BYTES) : new byte[0]);
     }
 
-    private static byte[] beginning(Path path, int bytes) throws IOException {
+    private static byte[] head(Path path, int bytes) throws IOException {
         try (InputStream in = Files.newInputStream(path)) {
             return in.readNBytes(bytes);
         }
@@ -137,12 +137,12 @@ final class SpecFiles {
 
     private final class Visitor extends SimpleFileVisitor<Path> {
         private final Path root;
-        private final Path shownRoot;
+        private final Path displayRoot;
         private final boolean inTree;
 
-        Visitor(Path root, Path shownRoot, boolean inTree) {
+        Visitor(Path root, Path displayRoot, boolean inTree) {
             this.root = root;
-            this.shownRoot = shownRoot;
+            this.displayRoot = displayRoot;
             this.inTree = inTree;
         }
 
@@ -152,7 +152,9 @@ final class SpecFiles {
                 return FileVisitResult.CONTINUE;
             }
             if (inTree && WorkingTree.isRoot(directory)) {
-                leaveOut(shown(directory), "it is a submodule or another clone: put the specs into this repository");
+                warnIgnored(
+                        displayPath(directory),
+                        "it is a submodule or another clone: put the specs into this repository");
                 return FileVisitResult.SKIP_SUBTREE;
             }
             if (!SpecFileName.isHidden(directory.getFileName().toString())) {
@@ -164,16 +166,20 @@ final class SpecFiles {
             return FileVisitResult.SKIP_SUBTREE;
         }
 
-        /** For example the volume of a container, which only its user can read. */
+        /** Tolerates unreadable entries, such as a container's volume that belongs to another user. */
         @Override
-        public FileVisitResult visitFileFailed(Path path, IOException why) throws IOException {
+        public FileVisitResult visitFileFailed(Path path, IOException failure) throws IOException {
             if (path.equals(root)) {
-                throw why;
+                throw failure;
             }
             if (!SpecFileName.isHidden(path.getFileName().toString())) {
                 incomplete = true;
                 notes.add(new Violation(
-                        shown(path).toString(), 1, 1, "", "cannot be read: if it has specs, change its permissions"));
+                        displayPath(path).toString(),
+                        1,
+                        1,
+                        "",
+                        "cannot be read: if it has specs, change its permissions"));
             }
             return FileVisitResult.CONTINUE;
         }
@@ -184,19 +190,20 @@ final class SpecFiles {
             Optional<String> objection = SpecFileName.objection(name);
             if (objection.isEmpty()) {
                 files.putIfAbsent(
-                        file, attributes.isSymbolicLink() ? linked(file, shown(file)) : read(file, shown(file)));
+                        file,
+                        attributes.isSymbolicLink() ? linked(file, displayPath(file)) : read(file, displayPath(file)));
             } else if (attributes.isRegularFile() && SpecFileName.isKustomization(name)) {
-                files.putIfAbsent(file, read(file, shown(file)).asContext());
+                files.putIfAbsent(file, read(file, displayPath(file)).asContext());
             } else if (attributes.isSymbolicLink() && !SpecFileName.isHidden(name) && hasSpecs(file)) {
-                leaveOut(shown(file), "it is a symbolic link: put the specs into a directory at this path");
-            } else if (attributes.isRegularFile() && SpecFileName.isMistaken(name) && isOurs(file)) {
-                leaveOut(shown(file), objection.get());
+                warnIgnored(displayPath(file), "it is a symbolic link: put the specs into a directory at this path");
+            } else if (attributes.isRegularFile() && SpecFileName.isMistaken(name) && looksLikeEnsemble(file)) {
+                warnIgnored(displayPath(file), objection.get());
             }
             return FileVisitResult.CONTINUE;
         }
 
-        private Path shown(Path path) {
-            return shownRoot.resolve(root.relativize(path)).normalize();
+        private Path displayPath(Path path) {
+            return displayRoot.resolve(root.relativize(path)).normalize();
         }
 
         private static boolean hasSpecs(Path link) throws IOException {
@@ -208,16 +215,16 @@ final class SpecFiles {
             }
         }
 
-        private static boolean isOurs(Path file) throws IOException {
+        private static boolean looksLikeEnsemble(Path file) throws IOException {
             return Files.isReadable(file)
-                    && SourceFile.refused(file.toString(), "", beginning(file, BEGINNING))
+                    && SourceFile.refused(file.toString(), "", head(file, HEAD_BYTES))
                             .refusal()
                             .filter(SourceFile.Unreadable::ours)
                             .isPresent();
         }
     }
 
-    /** Reads a hidden directory. It gets no notes, since it usually belongs to another tool. */
+    /** Reads a hidden directory, without warnings, since it usually belongs to another tool. */
     private final class HiddenVisitor extends SimpleFileVisitor<Path> {
         private final Visitor around;
 
@@ -237,15 +244,15 @@ final class SpecFiles {
             String name = file.getFileName().toString();
             if ((SpecFileName.objection(name).isEmpty() || SpecFileName.isKustomization(name))
                     && Files.isReadable(file)) {
-                Path shown = around.shown(file);
-                SourceFile read = attributes.isSymbolicLink() ? linked(file, shown) : read(file, shown);
+                Path displayPath = around.displayPath(file);
+                SourceFile read = attributes.isSymbolicLink() ? linked(file, displayPath) : read(file, displayPath);
                 files.putIfAbsent(file, read.withoutOtherKinds());
             }
             return FileVisitResult.CONTINUE;
         }
 
         @Override
-        public FileVisitResult visitFileFailed(Path path, IOException why) {
+        public FileVisitResult visitFileFailed(Path path, IOException failure) {
             return FileVisitResult.CONTINUE;
         }
     }

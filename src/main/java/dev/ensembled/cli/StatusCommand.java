@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What one ensemble does, what holds it, since when, and what opens the gate. */
+/** Shows what one ensemble is doing, what blocks it and since when, and how to unblock it. */
 @Command(
         name = "status",
         header = "Show an ensemble's state, and why it is waiting.",
@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
             "  @|bold ensembled status kafka-zk -o json|@"
         })
 public final class StatusCommand extends NamedCommand {
-    private static final int NEEDS_A_PERSON = 3;
+    private static final int ACTION_REQUIRED = 3;
 
     @Mixin
     private OutputOption output;
@@ -55,7 +55,7 @@ public final class StatusCommand extends NamedCommand {
 
     @Override
     int run(Ensembles ensembles, EnsembleResource ensemble) {
-        EnsembleResource last = wait ? waited(ensembles, ensemble) : ensemble;
+        EnsembleResource last = wait ? await(ensembles, ensemble) : ensemble;
         Optional<String> command =
                 GateCommand.of(last, ensembles.arguments(last.id())).map(text -> Program.name() + " " + text);
         if (output.isJson()) {
@@ -68,19 +68,19 @@ public final class StatusCommand extends NamedCommand {
 
     private int exitCode(EnsembleResource ensemble) {
         if (Summary.needsAPerson(ensemble)) {
-            return NEEDS_A_PERSON;
+            return ACTION_REQUIRED;
         }
-        return settled(ensemble) ? 0 : fail("not settled within " + timeout.toSeconds() + " s");
+        return isSettled(ensemble) ? 0 : fail("not settled within " + timeout.toSeconds() + " s");
     }
 
-    private static boolean settled(EnsembleResource ensemble) {
+    private static boolean isSettled(EnsembleResource ensemble) {
         return Summary.of(ensemble).state().isDone();
     }
 
-    /** Returns the ensemble when it is settled, when a person must act, or after the timeout. */
-    private EnsembleResource waited(Ensembles ensembles, EnsembleResource first) {
+    /** Polls until the ensemble is settled, user action is required, or the timeout expires. */
+    private EnsembleResource await(Ensembles ensembles, EnsembleResource first) {
         return new Awaited(ensembles, timeout, output.isJson() ? line -> {} : this::progress)
-                .until(first, ensemble -> settled(ensemble) || Summary.needsAPerson(ensemble), StatusCommand::line);
+                .until(first, ensemble -> isSettled(ensemble) || Summary.needsAPerson(ensemble), StatusCommand::line);
     }
 
     private static String line(EnsembleResource ensemble) {

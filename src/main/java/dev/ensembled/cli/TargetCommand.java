@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** A command on the ensembles of a cluster or of a local daemon. */
+/** A command that acts on the ensembles of a cluster or of a local daemon. */
 @Command(mixinStandardHelpOptions = true)
 abstract class TargetCommand implements Callable<Integer> {
     /** The exit code if the ensembles cannot be read or changed, or the command does not apply. */
@@ -60,7 +60,7 @@ abstract class TargetCommand implements Callable<Integer> {
         return command.commandLine().getOut();
     }
 
-    /** Prints a line at once, for a person who waits. */
+    /** Prints a progress line, and flushes it. */
     final void progress(String line) {
         out().println(line);
         out().flush();

@@ -12,8 +12,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * Reports the violations in spec files, without a network, a cluster or the daemon. Each violation is one line on standard
- * output, in the format that editors and CI systems turn into links; notes go to standard error.
+ * Validates spec files without a network, a cluster or the daemon. Each error is one line on standard output, in the
+ * format that editors and CI systems turn into links. Warnings go to standard error.
  */
 @Command(
         name = "validate",

@@ -3,9 +3,9 @@ package dev.ensembled.cli;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 
-/** The options of a command that waits for what it requests. */
+/** The options of commands that wait for their request to complete. */
 final class WaitOptions {
-    @Option(names = "--no-wait", description = "Only request it.")
+    @Option(names = "--no-wait", description = "Return without waiting for the result.")
     boolean requestOnly;
 
     @Option(

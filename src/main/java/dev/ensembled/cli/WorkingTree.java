@@ -8,13 +8,13 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * A directory whose files have the paths of the repository.
+ * A Git working tree on disk.
  *
  * @param root the real path of the working tree
  */
 record WorkingTree(Path root) {
 
-    /** Returns the Git working tree that contains a path, whether it exists or not; empty if it is in none. */
+    /** Returns the working tree that contains a path, which need not exist; empty if there is none. */
     static Optional<WorkingTree> around(Path path) throws IOException {
         Path directory = real(path);
         while (directory != null) {
@@ -26,12 +26,12 @@ record WorkingTree(Path root) {
         return Optional.empty();
     }
 
-    /** Whether a directory is the root of a working tree; if it is in another one, it is a submodule. */
+    /** Whether a directory is the root of a working tree or of a submodule. */
     static boolean isRoot(Path directory) {
         return Files.exists(directory.resolve(".git"));
     }
 
-    /** Returns the path without links in its directories. The last name may be a link, or not exist. */
+    /** Resolves the links in a path's directories. The last element may be a link, or may not exist. */
     static Path real(Path path) throws IOException {
         Path absolute = path.toAbsolutePath().normalize();
         if (absolute.getParent() == null || (Files.isDirectory(path) && !Files.isSymbolicLink(path))) {
@@ -41,7 +41,7 @@ record WorkingTree(Path root) {
         return (Files.exists(parent) ? parent.toRealPath() : real(parent)).resolve(absolute.getFileName());
     }
 
-    /** Whether it has a part of the files only, as {@code git sparse-checkout} makes it. Without git, nobody has made it so. */
+    /** Whether this is a sparse checkout. Assumes that it is not if git is not installed. */
     boolean isSparse() {
         try {
             Process git = new ProcessBuilder("git", "config", "--type=bool", "core.sparseCheckout")
@@ -56,7 +56,7 @@ record WorkingTree(Path root) {
         }
     }
 
-    /** Returns the path of a file in the repository, which is empty for the root. */
+    /** Returns a file's path relative to the repository root; empty for the root itself. */
     String pathOf(Path real) {
         return root.relativize(real).toString().replace(File.separatorChar, '/');
     }

@@ -1,2 +1,2 @@
-/** The command line: what each subcommand does, and the format of its output. */
+/** The CLI: the subcommands, and their output formats. */
 package dev.ensembled.cli;

@@ -75,7 +75,7 @@ class ReportCommandTest {
         assertThat(run.out())
                 .startsWith("wrote " + archive)
                 .contains("daemon/health.json: ")
-                .contains("look through it before you send it");
+                .contains("review it before you send it");
 
         assertThat(CommandRun.of("report", "--dir", dir, "--file", archive).err())
                 .contains(archive + " exists: choose another file");
@@ -97,6 +97,6 @@ class ReportCommandTest {
         assertThat(CommandRun.of("report", "--dir", dir, "--file", dir.resolve("all.zip"))
                         .out())
                 // Other tests of this process may have left a secret that is a word.
-                .contains(Redaction.text("ensembles: there is none here"));
+                .contains(Redaction.text("ensembles: no ensembles found"));
     }
 }

@@ -19,11 +19,11 @@ import dev.ensembled.zookeeper.ServerDescription;
 import java.util.List;
 
 /**
- * The spec with which ensembled adopts an existing ensemble. Pure.
+ * The draft of a spec for adopting an existing ensemble. Pure.
  *
  * @param resource the resource, to be written to a file
- * @param notes what the ensemble has and the resource does not take over, for people; each names a field
- * @param obstacles why the ensemble cannot be adopted as it is; the resource is of use only if there is none
+ * @param notes the settings of the ensemble that the resource does not carry over; each names a field
+ * @param obstacles why the ensemble cannot be adopted as it is; the resource is usable only if there are none
  */
 public record AdoptionDraft(JsonNode resource, List<String> notes, List<String> obstacles) {
     private static final String NEWEST_OF_3_8 = "3.8.6";
@@ -42,13 +42,13 @@ public record AdoptionDraft(JsonNode resource, List<String> notes, List<String> 
         resource.putObject("metadata").put("namespace", found.namespace()).put("name", found.name());
         resource.set("spec", spec(found, remarks));
         if (remarks.obstacles().isEmpty()) {
-            readAsTheDaemon(resource, remarks);
+            validate(resource, remarks);
         }
         return new AdoptionDraft(resource, remarks.notes(), remarks.obstacles());
     }
 
-    /** The installation may allow more than the daemon does by default, so a violation is no obstacle. */
-    private static void readAsTheDaemon(JsonNode resource, Remarks remarks) {
+    /** Validation errors are only notes, because the daemon's actual policy may allow more than the default. */
+    private static void validate(JsonNode resource, Remarks remarks) {
         ParsedCommit parsed = new SpecReader("default", Policy.DEFAULT)
                 .read(List.of(SourceFile.of("adopted.yaml", Documents.yaml(resource))));
         parsed.violations()
@@ -56,10 +56,10 @@ public record AdoptionDraft(JsonNode resource, List<String> notes, List<String> 
                         "to be corrected before the push: " + violation.field() + ": " + violation.message()));
         parsed.ensembles().stream()
                 .map(ensemble -> ensemble.resource().getSpec())
-                .forEach(spec -> remarkOnInterruptions(spec, remarks));
+                .forEach(spec -> warnAboutInterruptions(spec, remarks));
     }
 
-    private static void remarkOnInterruptions(EnsembleSpec spec, Remarks remarks) {
+    private static void warnAboutInterruptions(EnsembleSpec spec, Remarks remarks) {
         Membership membership =
                 Desired.of(new EnsembleId("default", "adopted"), spec, 0).membership();
         membership.voters().stream()
@@ -85,8 +85,8 @@ public record AdoptionDraft(JsonNode resource, List<String> notes, List<String> 
         ObjectNode adopt = JsonNodeFactory.instance.objectNode();
         members.write(adopt);
         members.writeLayout(adopt);
-        layout.objects(adopt);
-        layout.directories(server, adopt);
+        layout.writeObjects(adopt);
+        layout.writeDirectories(server, adopt);
 
         ObjectNode spec = JsonNodeFactory.instance.objectNode();
         spec.put("version", version(server.version(), remarks));
@@ -100,11 +100,11 @@ public record AdoptionDraft(JsonNode resource, List<String> notes, List<String> 
         put(spec, "podTemplate", pods.template());
         put(spec, "allow", members.allow());
         spec.set("adopt", adopt);
-        pods.remarkOnTheRest();
+        pods.noteOmissions();
         return spec;
     }
 
-    /** Returns the version that the servers run, or else the next one that ensembled supports. */
+    /** Returns the version that the servers run if it is supported, or else the next supported version. */
     private static String version(String running, Remarks remarks) {
         if (VersionRule.isSupported(running)) {
             return running;

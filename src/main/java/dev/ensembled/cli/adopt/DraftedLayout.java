@@ -16,14 +16,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The fields {@code adopt} and {@code storage}: where clients, peers and data are found. */
+/** Drafts the fields {@code adopt} and {@code storage}: the Services, the PDB and the data directories. */
 record DraftedLayout(FoundEnsemble found, Ports ports, Remarks remarks) {
-    /** The labels that Kubernetes gives to each pod of a StatefulSet, and to its successor. */
-    private static final Set<String> OF_ONE_POD =
+    /** The per-pod labels that Kubernetes sets on a StatefulSet's pods, and keeps when a pod is replaced. */
+    private static final Set<String> PER_POD_LABELS =
             Set.of("statefulset.kubernetes.io/pod-name", "apps.kubernetes.io/pod-index");
 
-    /** Writes the names of the Services and of the budget, and the selector. */
-    void objects(ObjectNode adopt) {
+    /** Writes the selector, and the names of the Services and of the PDB. */
+    void writeObjects(ObjectNode adopt) {
         JsonNode selector = found.statefulSet().at("/spec/selector/matchLabels");
         adopt.set("selector", selector);
         if (!found.statefulSet().at("/spec/selector/matchExpressions").isEmpty()) {
@@ -39,12 +39,12 @@ record DraftedLayout(FoundEnsemble found, Ports ports, Remarks remarks) {
                     + "), so that its Services may send clients to them: give those pods other labels first");
         }
         found.services().forEach(service -> checkSelector(service, selector));
-        services(adopt);
-        budget(adopt);
+        writeServices(adopt);
+        writeBudget(adopt);
     }
 
-    /** Two Services are taken over, if they exist: the one that gives the servers their host names, and one for clients. */
-    private void services(ObjectNode adopt) {
+    /** Adopts up to two Services: the headless one that gives the servers their host names, and one for clients. */
+    private void writeServices(ObjectNode adopt) {
         String headless = found.statefulSet().at("/spec/serviceName").asText();
         String clients = found.services().stream()
                 .filter(service -> !isHeadless(service) && found.selectsEveryPod(service) && isForClients(service))
@@ -75,7 +75,7 @@ record DraftedLayout(FoundEnsemble found, Ports ports, Remarks remarks) {
         return service.at("/spec/clusterIP").asText().equals("None");
     }
 
-    /** Returns the name of the Service for clients that ensembled creates. */
+    /** Returns the name of the client Service that ensembled will create. */
     private String newService(String headless) {
         boolean taken = headless.equals(found.name())
                 || found.services().stream().map(FoundEnsemble::name).anyMatch(found.name()::equals);
@@ -84,11 +84,11 @@ record DraftedLayout(FoundEnsemble found, Ports ports, Remarks remarks) {
         return name;
     }
 
-    /** A Service that selects the pods by a label that restarted pods have not, or with another value, would lose them. */
+    /** A Service would lose the restarted pods if it selects them by a label that will be missing or different. */
     private void checkSelector(JsonNode service, JsonNode selector) {
         service.at("/spec/selector").fieldNames().forEachRemaining(label -> {
             boolean kept = PodTemplateRule.ownsLabel(label)
-                    ? selector.has(label) || OF_ONE_POD.contains(label)
+                    ? selector.has(label) || PER_POD_LABELS.contains(label)
                     : found.podLabels().has(label);
             if (!kept) {
                 remarks.obstacle("Service/" + name(service) + " selects the pods by the label " + label
@@ -98,7 +98,9 @@ record DraftedLayout(FoundEnsemble found, Ports ports, Remarks remarks) {
         });
     }
 
-    /** A Service that stays finds a port by its name only if the restarted pods have a port of that name, too. */
+    /**
+     * An unmanaged Service with a named targetPort keeps working only if the restarted pods have a port of that name.
+     */
     private void checkTargets(JsonNode service) {
         Map<String, Integer> restarted =
                 Map.of("client", ports.client(), "quorum", ports.quorum(), "election", ports.election());
@@ -106,10 +108,10 @@ record DraftedLayout(FoundEnsemble found, Ports ports, Remarks remarks) {
                 .map(port -> port.path("targetPort").asText())
                 .forEach(target -> found.port(target)
                         .filter(number -> !number.equals(restarted.get(target)))
-                        .ifPresent(number -> lostTarget("Service/" + name(service), target, number)));
+                        .ifPresent(number -> reportLostTarget("Service/" + name(service), target, number)));
     }
 
-    private void lostTarget(String service, String target, int number) {
+    private void reportLostTarget(String service, String target, int number) {
         if (target.equals("metrics")) {
             remarks.note(
                     service + " finds the metrics of restarted pods only with spec.metrics: {port: " + number + "}");
@@ -119,7 +121,9 @@ record DraftedLayout(FoundEnsemble found, Ports ports, Remarks remarks) {
         }
     }
 
-    /** The ports of the Services will be those of the servers, so clients that use another port would lose it. */
+    /**
+     * The adopted Services will expose the servers' own ports, so clients that use a different port would be cut off.
+     */
     private void checkPorts(JsonNode service) {
         elements(service.at("/spec/ports")).forEach(port -> {
             int number = port.path("port").asInt();
@@ -143,7 +147,7 @@ record DraftedLayout(FoundEnsemble found, Ports ports, Remarks remarks) {
                         port.path("targetPort").asText(port.path("port").asText()), ports.client()));
     }
 
-    private void budget(ObjectNode adopt) {
+    private void writeBudget(ObjectNode adopt) {
         List<String> budgets = found.budgets().stream().map(FoundEnsemble::name).toList();
         budgets.stream().findFirst().ifPresent(name -> adopt.put("budget", name));
         if (budgets.size() > 1) {
@@ -152,8 +156,8 @@ record DraftedLayout(FoundEnsemble found, Ports ports, Remarks remarks) {
         }
     }
 
-    /** Writes where the snapshots and the transaction log are. */
-    void directories(ServerDescription server, ObjectNode adopt) {
+    /** Writes the locations of the snapshots and of the transaction log. */
+    void writeDirectories(ServerDescription server, ObjectNode adopt) {
         String dataPath = server.settings().getOrDefault("dataDir", "");
         Optional<VolumeDirectory> data = directory("data", dataPath);
         Optional<VolumeDirectory> log = directory("log", server.settings().getOrDefault("dataLogDir", dataPath));
@@ -164,10 +168,10 @@ record DraftedLayout(FoundEnsemble found, Ports ports, Remarks remarks) {
 
     private Optional<VolumeDirectory> directory(String what, String path) {
         Optional<VolumeDirectory> directory = VolumeDirectory.of(found.container(), path)
-                .filter(there -> template(there.volume()).isPresent());
+                .filter(candidate -> template(candidate.volume()).isPresent());
         if (directory.isEmpty()) {
             remarks.obstacle("the " + what + " directory " + path
-                    + " is not on a volume of the StatefulSet's claim templates, so it is lost with the pod");
+                    + " is not on one of the StatefulSet's volumeClaimTemplates, so it is lost with the pod");
         }
         return directory;
     }
@@ -179,7 +183,7 @@ record DraftedLayout(FoundEnsemble found, Ports ports, Remarks remarks) {
         }
     }
 
-    /** Returns the sizes and classes of the volumes, once the directories are written. */
+    /** Returns the sizes and storage classes of the volumes. Call this after {@link #writeDirectories}. */
     ObjectNode storage(JsonNode adopt) {
         String data = adopt.at("/data/claimTemplate").asText();
         String log = adopt.at("/log/claimTemplate").asText(data);
@@ -191,7 +195,7 @@ record DraftedLayout(FoundEnsemble found, Ports ports, Remarks remarks) {
         templates()
                 .filter(template -> !List.of(data, log).contains(name(template)))
                 .forEach(template -> remarks.note("the claim template " + name(template)
-                        + " has no data of ZooKeeper: it is not taken over, and its PVCs stay"));
+                        + " holds no ZooKeeper data: it is not taken over, and its PVCs stay"));
         return storage;
     }
 

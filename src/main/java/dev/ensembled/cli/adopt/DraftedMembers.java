@@ -14,10 +14,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The servers, from the lines {@code server.N=...} of a committed membership.
+ * The members, parsed from the {@code server.N=...} lines of a committed membership.
  *
  * @param firstId the id of the server in the first pod
- * @param votes the lines by which votes are counted; empty for a plain majority
+ * @param votes the group and weight lines; empty for a plain majority quorum
  */
 record DraftedMembers(int voters, int observers, int firstId, Ports ports, List<String> votes) {
     private static final Pattern MEMBER =
@@ -44,7 +44,7 @@ record DraftedMembers(int voters, int observers, int firstId, Ports ports, List<
             }
             int id = Integer.parseInt(member.group(1));
             ("observer".equals(member.group(5)) ? observers : voters).add(id);
-            // The only server is in the first pod, whatever its host is called: often, it is localhost.
+            // A single server is always in the first pod, whatever its host name, which is often localhost.
             firstIds.add(replicas(set) == 1 ? id : firstId(id, member.group(2)));
             ports.add(ports(
                     member,
@@ -57,7 +57,7 @@ record DraftedMembers(int voters, int observers, int firstId, Ports ports, List<
             remarks.obstacle(
                     "the ids begin with " + first + ", and ensembled supports groups and weights only for ids from 1");
         }
-        return new DraftedMembers(voters.size(), observers.size(), first, same(ports, remarks), votes);
+        return new DraftedMembers(voters.size(), observers.size(), first, commonPorts(ports, remarks), votes);
     }
 
     private static void checkPods(JsonNode set, int servers, Remarks remarks) {
@@ -75,13 +75,16 @@ record DraftedMembers(int voters, int observers, int firstId, Ports ports, List<
         return set.at("/spec/replicas").asInt(1);
     }
 
-    /** The id that the server of the first pod has, if the ids increase by 1; negative if the host is no pod of a StatefulSet. */
+    /**
+     * Derives the id of the first pod's server, assuming consecutive ids. Negative if the host is not a StatefulSet
+     * pod.
+     */
     private static int firstId(int id, String host) {
         Matcher ordinal = ORDINAL.matcher(host);
         return ordinal.find() ? id - Integer.parseInt(ordinal.group(1)) : -1;
     }
 
-    /** Returns the id of the server in the first pod, from which a spec derives all ids, and which of them vote. */
+    /** Returns the id of the first pod's server, after checking that all ids and roles can be derived from it. */
     private static int first(
             Set<Integer> firstIds, SortedSet<Integer> voters, SortedSet<Integer> observers, Remarks remarks) {
         int first = firstIds.stream().findFirst().orElse(1);
@@ -110,7 +113,7 @@ record DraftedMembers(int voters, int observers, int firstId, Ports ports, List<
                 Integer.valueOf(member.group(4)));
     }
 
-    private static Ports same(Set<Ports> ports, Remarks remarks) {
+    private static Ports commonPorts(Set<Ports> ports, Remarks remarks) {
         if (ports.size() > 1) {
             remarks.obstacle("the servers use different ports: ensembled adopts ensembles in which they are the same");
         }
@@ -124,12 +127,12 @@ record DraftedMembers(int voters, int observers, int firstId, Ports ports, List<
         }
     }
 
-    /** Writes how votes are counted, which a spec has among the settings. */
+    /** Writes the groups and weights, which belong in {@code spec.config}. */
     void writeVotes(ObjectNode config) {
         votes.stream().map(line -> line.split("=", 2)).forEach(line -> config.put(line[0], line[1]));
     }
 
-    /** Writes the confirmation of a number of voters that is rarely intended. */
+    /** Returns the field {@code allow}, which confirms an unusual number of voters. */
     ObjectNode allow() {
         ObjectNode allow = JsonNodeFactory.instance.objectNode();
         if (voters % 2 == 0) {
@@ -141,7 +144,7 @@ record DraftedMembers(int voters, int observers, int firstId, Ports ports, List<
         return allow;
     }
 
-    /** Writes the numbering, the ports and how votes are counted, if they are not the usual ones. */
+    /** Writes the first id, the ports, and the groups and weights, where they differ from the defaults. */
     void writeLayout(ObjectNode adopt) {
         if (firstId != 1) {
             adopt.put("firstId", firstId);

@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The field {@code podTemplate}. Remarks name what it does not take over from the pods.
+ * Drafts the field {@code podTemplate}, and notes what it does not carry over from the existing pods.
  *
- * @param heap of the servers
+ * @param heap the heap size of the servers
  */
 record DraftedPods(FoundEnsemble found, String heap, Remarks remarks) {
-    /** Fields of the pod that a pod template of ensembled takes over as they are. */
+    /** Pod fields that are copied unchanged. */
     private static final List<String> POD_FIELDS = List.of(
             "affinity",
             "imagePullSecrets",
@@ -27,7 +27,7 @@ record DraftedPods(FoundEnsemble found, String heap, Remarks remarks) {
             "tolerations",
             "topologySpreadConstraints");
 
-    /** Fields that Kubernetes sets, or whose purpose ensembled fulfils in another way. */
+    /** Fields that need no note, because Kubernetes sets them or ensembled covers their purpose differently. */
     private static final Set<String> WITHOUT_REMARK = Set.of(
             "containers",
             "dnsPolicy",
@@ -61,7 +61,10 @@ record DraftedPods(FoundEnsemble found, String heap, Remarks remarks) {
         return template;
     }
 
-    /** Other objects, such as network policies, may select the pods by labels that the StatefulSet's selector does not have. */
+    /**
+     * Keeps the labels outside the StatefulSet's selector, because other objects, such as NetworkPolicies, may select
+     * by them.
+     */
     private ObjectNode labels() {
         ObjectNode labels = JsonNodeFactory.instance.objectNode();
         JsonNode selector = found.statefulSet().at("/spec/selector/matchLabels");
@@ -76,19 +79,19 @@ record DraftedPods(FoundEnsemble found, String heap, Remarks remarks) {
         ObjectNode server = JsonNodeFactory.instance.objectNode();
         JsonNode resources = found.container().path("resources");
         if (!resources.isEmpty()) {
-            ObjectNode same = resources.deepCopy();
-            if (same.at("/limits/memory").isMissingNode()) {
-                // Without a value here, ensembled would set a limit
-                same.withObject("/limits").putNull("memory");
+            ObjectNode copy = resources.deepCopy();
+            if (copy.at("/limits/memory").isMissingNode()) {
+                // An explicit null, or ensembled would set a default limit
+                copy.withObject("/limits").putNull("memory");
             } else if (!heap.isEmpty()
-                    && !ContainerMemory.isEnough(same.at("/limits/memory").asText(), heap)) {
-                String least = ContainerMemory.containerMiB(heap) + "Mi";
+                    && !ContainerMemory.isEnough(copy.at("/limits/memory").asText(), heap)) {
+                String minimum = ContainerMemory.containerMiB(heap) + "Mi";
                 remarks.note("the memory limit of the servers is raised from "
-                        + same.at("/limits/memory").asText() + " to " + least + ", since their heap of " + heap
+                        + copy.at("/limits/memory").asText() + " to " + minimum + ", since their heap of " + heap
                         + " does not fit into it");
-                same.withObject("/limits").put("memory", least);
+                copy.withObject("/limits").put("memory", minimum);
             }
-            server.set("resources", same);
+            server.set("resources", copy);
         }
         JsonNode securityContext = found.container().path("securityContext");
         if (!securityContext.isEmpty()) {
@@ -97,7 +100,7 @@ record DraftedPods(FoundEnsemble found, String heap, Remarks remarks) {
         return server;
     }
 
-    /** The restarted servers have only the addresses of their pods. */
+    /** Restarted servers are reachable only at their pod IPs, so hostNetwork and hostPort are lost. */
     private void checkAddresses(JsonNode server) {
         if (found.podSpec().path("hostNetwork").asBoolean()) {
             remarks.obstacle(
@@ -117,8 +120,8 @@ record DraftedPods(FoundEnsemble found, String heap, Remarks remarks) {
         });
     }
 
-    /** Names everything that the draft does not contain. */
-    void remarkOnTheRest() {
+    /** Adds a note for everything that the draft omits. */
+    void noteOmissions() {
         JsonNode server = found.container();
         checkAddresses(server);
         String container = "containers[" + server.path("name").asText() + "].";

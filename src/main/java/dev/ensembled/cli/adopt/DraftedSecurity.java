@@ -8,14 +8,14 @@ import dev.ensembled.zookeeper.ServerDescription;
 import java.util.stream.Stream;
 
 /**
- * How the servers authenticate and encrypt. An ensemble in which a restarted server would be refused, or would refuse clients, is not adopted.
+ * Checks how the servers authenticate and encrypt. An ensemble cannot be adopted if a restarted server would be
+ * rejected by its peers, or would reject clients.
  */
 record DraftedSecurity(ServerDescription server, Remarks remarks) {
     void check() {
         if (Stream.of("sslQuorum", "quorum.auth.enableSasl").anyMatch(this::isOn)) {
-            remarks.obstacle(
-                    "the servers encrypt what they exchange, or authenticate each other, and would reject a restarted server:"
-                            + " turn that off first, as before, and set spec.tls.quorum after the adoption");
+            remarks.obstacle("the servers use quorum TLS or quorum authentication, and would reject a restarted server:"
+                    + " turn that off first, as before, and set spec.tls.quorum after the adoption");
         }
         if (server.settings().containsKey("secureClientPort")) {
             remarks.obstacle(
@@ -36,11 +36,11 @@ record DraftedSecurity(ServerDescription server, Remarks remarks) {
                     "clients log in by " + others + ", as with Kerberos, and servers of ensembled know only names and"
                             + " passwords: let these clients log in by DigestLoginModule first");
         }
-        remarkOnAccessControl();
+        noteSkippedAcls();
     }
 
-    /** Some operators always switch access control off, although nothing depends on it. */
-    private void remarkOnAccessControl() {
+    /** Only a note, because some operators always turn off ACL checks even if nothing depends on that. */
+    private void noteSkippedAcls() {
         if ("yes".equals(server.settings().get("skipACL"))) {
             remarks.note(
                     "skipACL=yes is not taken over: a restarted server checks the access control lists of the znodes, so"
@@ -52,12 +52,12 @@ record DraftedSecurity(ServerDescription server, Remarks remarks) {
         return Boolean.parseBoolean(server.settings().get(key));
     }
 
-    /** Whether a setting lets clients log in by SASL. */
+    /** Whether a setting enables SASL client authentication. */
     static boolean isSasl(String key, String value) {
         return key.startsWith("authProvider.") && value.endsWith(".SASLAuthenticationProvider");
     }
 
-    /** Returns the field {@code credentials} of an ensemble with this name; empty if clients do not log in. */
+    /** Returns the field {@code credentials} for an ensemble with this name; empty if clients do not authenticate. */
     ObjectNode credentials(String name) {
         ObjectNode credentials = JsonNodeFactory.instance.objectNode();
         boolean login = server.option(ServerDescription.LOGIN_FILE).isPresent()

@@ -10,11 +10,11 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * An existing ensemble: its objects as the API server prints them, and what one of its servers reports.
+ * An existing ensemble: its objects as the API server returns them, and the description of one of its servers.
  *
- * @param services those whose selector matches the pods, or one of them
- * @param budgets the PodDisruptionBudgets whose selector matches the pods
- * @param strangers the names of the pods of other owners that the selector of the StatefulSet matches, too
+ * @param services the Services that select any of the pods
+ * @param budgets the PodDisruptionBudgets that select the pods
+ * @param strangers the names of unrelated pods that the StatefulSet's selector also matches
  */
 public record FoundEnsemble(
         JsonNode statefulSet,
@@ -25,7 +25,7 @@ public record FoundEnsemble(
 
     private static final int CLIENT_PORT = Ports.USUAL.client();
 
-    /** Matches the names of ports for clients, except those for clients with TLS. */
+    /** Matches the names of plaintext client ports. */
     private static final Pattern CLIENTS = Pattern.compile("^(?!.*(?:secure|tls|ssl)).*client");
 
     public FoundEnsemble {
@@ -50,7 +50,7 @@ public record FoundEnsemble(
         return container(statefulSet);
     }
 
-    /** The container of the server: the one that has the client port, or else the first one. */
+    /** The ZooKeeper container: the one with the client port, or else the first. */
     public static JsonNode container(JsonNode statefulSet) {
         int clients = clientPort(statefulSet);
         JsonNode containers = statefulSet.at("/spec/template/spec/containers");
@@ -61,7 +61,7 @@ public record FoundEnsemble(
                 .orElse(containers.path(0));
     }
 
-    /** Returns the port for clients of the pods of a StatefulSet: 2181, or a port whose name says so. */
+    /** Returns the client port of a StatefulSet's pods: 2181, or else a port that is named like a client port. */
     public static int clientPort(JsonNode statefulSet) {
         List<JsonNode> ports = elements(statefulSet.at("/spec/template/spec/containers"))
                 .flatMap(container -> elements(container.path("ports")))
@@ -83,13 +83,13 @@ public record FoundEnsemble(
         return statefulSet.at("/spec/template/metadata/labels");
     }
 
-    /** Whether a Service selects the pods by what they have in common, and not one of them. */
+    /** Whether a Service selects by the labels that all pods share, rather than selecting a single pod. */
     boolean selectsEveryPod(JsonNode service) {
         return service.at("/spec/selector").properties().stream()
                 .allMatch(label -> label.getValue().equals(podLabels().get(label.getKey())));
     }
 
-    /** Whether the target port of a Service, a number or a name, is this port of the server. */
+    /** Whether a Service's targetPort, given by number or by name, refers to this port of the server. */
     boolean isPort(String target, int number) {
         return target.equals("" + number) || port(target).equals(Optional.of(number));
     }
@@ -102,7 +102,7 @@ public record FoundEnsemble(
                 .findFirst();
     }
 
-    /** The name of an object, or of a claim template. */
+    /** The name of an object, or of a volumeClaimTemplate. */
     public static String name(JsonNode object) {
         return object.at("/metadata/name").asText();
     }

@@ -3,12 +3,12 @@ package dev.ensembled.cli.adopt;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects what a person must know about a draft. Not thread-safe. */
+/** Collects the notes and obstacles of a draft. Not thread-safe. */
 final class Remarks {
     private final List<String> notes = new ArrayList<>();
     private final List<String> obstacles = new ArrayList<>();
 
-    /** Adds what the ensemble has and the draft does not take over. */
+    /** Adds a note, typically about something that the draft does not carry over. */
     void note(String text) {
         notes.add(text);
     }

@@ -5,14 +5,14 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * A directory of a container on one of its volumes.
+ * A directory on one of a container's volumes.
  *
- * @param volume the name of the volume, which for a claim is that of its template
- * @param path in the volume, without a leading slash; empty for its root
+ * @param volume the name of the volume, which for a PVC is the name of its template
+ * @param path the path within the volume, without a leading slash; empty for the root
  */
 record VolumeDirectory(String volume, String path) {
 
-    /** Returns where a directory of the container is; empty if it is on no volume. */
+    /** Finds the volume that holds a directory of the container; empty if there is none. */
     static Optional<VolumeDirectory> of(JsonNode container, String directory) {
         return FoundEnsemble.elements(container.path("volumeMounts"))
                 .filter(mount -> contains(mountPath(mount), directory))

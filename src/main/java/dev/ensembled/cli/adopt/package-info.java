@@ -1,2 +1,2 @@
-/** Describes an ensemble that another owner created as the spec with which ensembled adopts it. */
+/** Drafts the spec for adopting an ensemble that another tool created. */
 package dev.ensembled.cli.adopt;

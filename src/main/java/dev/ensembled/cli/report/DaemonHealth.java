@@ -7,19 +7,19 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 
-/** What a daemon says of itself, of its sources and of each ensemble. */
+/** Fetches a daemon's health report, which covers the daemon, its sources and each ensemble. */
 public final class DaemonHealth {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private DaemonHealth() {}
 
-    /** Returns the answer of the daemon at an address of this machine. */
+    /** Returns the health report of the daemon at a local address. */
     public static String at(URI address) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(address.resolve("/q/health/well"))
-                .timeout(PATIENCE)
+                .timeout(TIMEOUT)
                 .build();
         return HttpClient.newBuilder()
-                .connectTimeout(PATIENCE)
+                .connectTimeout(TIMEOUT)
                 .build()
                 .send(request, BodyHandlers.ofString())
                 .body();

@@ -20,14 +20,17 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The state directory of a local daemon. Its Secrets are read only to remove their values from the report. */
+/**
+ * Collects diagnostics from a local daemon's state directory. Secrets are read only to redact their values from the
+ * report.
+ */
 public record LocalSurroundings(Path dir) implements Surroundings {
-    private static final int MOST_BYTES = 512 * 1024;
-    private static final Set<String> WITH_SECRETS = Set.of("token", "super.json");
+    private static final int MAX_TAIL_BYTES = 512 * 1024;
+    private static final Set<String> SECRET_FILES = Set.of("token", "super.json");
 
     @Override
     public void addDaemon(Report report) {
-        withhold(report);
+        withholdSecrets(report);
         report.text("daemon/daemon.log", () -> tail(dir.resolve("daemon.log")));
         report.text("daemon/events.log", () -> tail(dir.resolve("events.log")));
         report.text("daemon/endpoints.json", () -> tail(dir.resolve("endpoints.json")));
@@ -60,7 +63,7 @@ public record LocalSurroundings(Path dir) implements Surroundings {
         }
     }
 
-    /** The users of clients are there with their passwords. */
+    /** Removes the client users, because that field includes their passwords. */
     private static JsonNode withoutUsers(JsonNode applied) {
         if (applied.at("/target/security") instanceof ObjectNode security) {
             security.remove("users");
@@ -76,7 +79,7 @@ public record LocalSurroundings(Path dir) implements Surroundings {
                     .flatMap(each -> each.members().stream())
                     .toList();
         } catch (IOException e) {
-            return List.of(); // daemon/endpoints.json is listed as not read, with the reason
+            return List.of(); // the report already lists daemon/endpoints.json as unread, with the reason
         }
     }
 
@@ -87,7 +90,7 @@ public record LocalSurroundings(Path dir) implements Surroundings {
                 .orElseThrow(() -> new NoSuchFileException(file.toString()));
     }
 
-    private void withhold(Report report) {
+    private void withholdSecrets(Report report) {
         try (Stream<Path> files = Files.walk(dir, 4)) {
             for (Path file :
                     files.filter(Files::isRegularFile).filter(this::hasSecrets).toList()) {
@@ -108,7 +111,7 @@ public record LocalSurroundings(Path dir) implements Surroundings {
 
     private boolean hasSecrets(Path file) {
         return file.startsWith(dir.resolve("secrets"))
-                || WITH_SECRETS.contains(file.getFileName().toString());
+                || SECRET_FILES.contains(file.getFileName().toString());
     }
 
     private static JsonNode tree(Path file) throws IOException {
@@ -121,13 +124,13 @@ public record LocalSurroundings(Path dir) implements Surroundings {
                     .sorted()
                     .toList();
         } catch (IOException e) {
-            return List.of(); // nothing was started there
+            return List.of(); // no server was started there
         }
     }
 
     private static String tail(Path file) throws IOException {
         try (RandomAccessFile content = new RandomAccessFile(file.toFile(), "r")) {
-            long from = Math.max(0, content.length() - MOST_BYTES);
+            long from = Math.max(0, content.length() - MAX_TAIL_BYTES);
             byte[] bytes = new byte[(int) (content.length() - from)];
             content.seek(from);
             content.readFully(bytes);

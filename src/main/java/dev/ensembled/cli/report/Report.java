@@ -20,48 +20,48 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * What a person can attach to a bug report, as one archive. What cannot be read is listed with the reason, and does not keep the
- * rest from being written. Everything is in memory until the end, because a secret may be recognized later than the first text that
- * has it.
+ * An archive to attach to a bug report. Anything that cannot be read is listed with the reason, and does not prevent
+ * the rest from being written. The content stays in memory until the end, because a secret may be recognized only after
+ * a text that contains it was added.
  */
 public final class Report {
-    /** Uncompressed. */
-    private static final int MOST_BYTES = 32 * 1024 * 1024;
+    /** The limit of the total size, before compression. */
+    private static final int MAX_BYTES = 32 * 1024 * 1024;
 
-    private static final int MOST_BYTES_OF_A_FILE = 1024 * 1024;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final int MAX_FILE_BYTES = 1024 * 1024;
+    private static final Duration TIME_LIMIT = Duration.ofMinutes(2);
 
     private final Secrets secrets = new Secrets();
     private final SortedMap<String, String> files = new TreeMap<>();
     private final SortedMap<String, String> unread = new TreeMap<>();
-    private final long end = System.nanoTime() + PATIENCE.toNanos();
+    private final long deadline = System.nanoTime() + TIME_LIMIT.toNanos();
     private long bytes;
 
-    /** Adds a text, such as a log; of a long one, the end. */
+    /** Adds a text, such as a log. Only the tail of a long text is kept. */
     public void text(String name, Callable<String> content) {
         add(name, () -> secrets.text(content.call()));
     }
 
-    /** Adds an object of Kubernetes, or a list of them. */
+    /** Adds a Kubernetes object, or a list of objects. */
     public void object(String name, Callable<JsonNode> content) {
         add(name, () -> Documents.yaml(secrets.object(content.call())) + "\n");
     }
 
-    /** Removes this value from the whole report. */
+    /** Redacts this value from the whole report. */
     public void withhold(String secret) {
         secrets.learn(secret);
     }
 
     private void add(String name, Callable<String> content) {
-        if (System.nanoTime() > end) {
-            unread.put(name, "not tried: the time for the report is over");
+        if (System.nanoTime() > deadline) {
+            unread.put(name, "skipped: the report's time limit was reached");
             return;
         }
         try {
             String text = tail(content.call());
             bytes += text.length();
-            if (bytes > MOST_BYTES) {
-                unread.put(name, "left out: the report is large enough; choose fewer ensembles");
+            if (bytes > MAX_BYTES) {
+                unread.put(name, "skipped: the report's size limit was reached; choose fewer ensembles");
             } else {
                 files.put(name, text);
             }
@@ -76,15 +76,15 @@ public final class Report {
     }
 
     private static String tail(String text) {
-        int from = text.length() - MOST_BYTES_OF_A_FILE;
+        int from = text.length() - MAX_FILE_BYTES;
         return from <= 0 ? text : "[...]\n" + text.substring(text.indexOf('\n', from) + 1);
     }
 
-    /** Returns what was not read, with the reason. */
+    /** Returns the entries that could not be read, with the reasons. */
     public Map<String, String> unread() {
-        SortedMap<String, String> shown = new TreeMap<>();
-        unread.forEach((name, reason) -> shown.put(name, SafeText.of(secrets.withoutRemoved(secrets.text(reason)))));
-        return shown;
+        SortedMap<String, String> redacted = new TreeMap<>();
+        unread.forEach((name, reason) -> redacted.put(name, SafeText.of(secrets.redactLearned(secrets.text(reason)))));
+        return redacted;
     }
 
     /** Returns the size in bytes of each file in the archive. */
@@ -112,7 +112,7 @@ public final class Report {
                 ZipOutputStream zip = new ZipOutputStream(out, UTF_8)) {
             for (Map.Entry<String, String> file : files.entrySet()) {
                 zip.putNextEntry(new ZipEntry(root + file.getKey()));
-                zip.write(secrets.withoutRemoved(file.getValue()).getBytes(UTF_8));
+                zip.write(secrets.redactLearned(file.getValue()).getBytes(UTF_8));
                 zip.closeEntry();
             }
         }

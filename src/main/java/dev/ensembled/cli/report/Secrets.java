@@ -13,22 +13,22 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Removes what may be a secret from the texts and objects of a report. Where people put secrets, only what is known to be none is
- * kept: in annotations, variables, arguments and system properties. A value that was removed there is removed from every other text,
- * too, since servers log how they were started.
+ * Redacts possible secrets from the texts and objects of a report. In places where users tend to put secrets
+ * (annotations, environment variables, arguments and system properties), only values that are known to be harmless are
+ * kept. A value that is redacted there is also redacted from all other texts, since servers log how they were started.
  */
 final class Secrets {
     static final String MASK = "***";
 
-    private static final String WORD =
+    private static final String SENSITIVE_WORD =
             "(?:passw(?:or)?d|passphrase|pwd|secret|token|api[_-]?key|credential|private[_-]?key|authorization|superdigest)";
-    private static final Pattern NAMED_LIKE_ONE = Pattern.compile("(?i).*" + WORD + ".*");
+    private static final Pattern SENSITIVE_NAME = Pattern.compile("(?i).*" + SENSITIVE_WORD + ".*");
 
-    /** Fields with such a name that have the name of an object, a number or an object. */
-    private static final Set<String> NAMES_ONLY =
+    /** Fields that are named like secrets, but hold only a reference or a flag. */
+    private static final Set<String> HARMLESS_FIELDS =
             Set.of("secretName", "credentialsSecret", "automountServiceAccountToken");
 
-    private static final Set<String> DATA_OF_SECRETS = Set.of("data", "stringData");
+    private static final Set<String> SECRET_DATA_FIELDS = Set.of("data", "stringData");
 
     private static final List<String> PLAIN_ANNOTATIONS = List.of(
             "ensembled.dev/",
@@ -40,13 +40,13 @@ final class Secrets {
 
     private static final Pattern PEM =
             Pattern.compile("-----BEGIN [A-Z0-9 ]+-----.*?(?:-----END [A-Z0-9 ]+-----|\\z)", Pattern.DOTALL);
-    private static final Pattern ASSIGNED = Pattern.compile(
-            "(?i)([\\w.-]*" + WORD + "[\\w.-]*[\"']?\\s*(?:=|:(?!/))\\s*)(?:(?:bearer|basic|digest)\\s+)?" + VALUE);
+    private static final Pattern ASSIGNED = Pattern.compile("(?i)([\\w.-]*" + SENSITIVE_WORD
+            + "[\\w.-]*[\"']?\\s*(?:=|:(?!/))\\s*)(?:(?:bearer|basic|digest)\\s+)?" + VALUE);
     private static final Pattern SCHEME = Pattern.compile("(?i)\\b(bearer|basic)\\s+[\\w+/.=~-]{8,}");
     private static final Pattern SUPER_USER = Pattern.compile("\\bsuper:[\\w+/=]{8,}");
     private static final Pattern KNOWN_FORM = Pattern.compile("\\beyJ[\\w-]+\\.[\\w-]+(?:\\.[\\w-]*)?"
             + "|\\b(?:gh[oprsu]_|github_pat_|glpat-|xox[a-z]-|AKIA)[\\w-]{8,}");
-    /** Receivers of notifications have their secret in the path. A commit is no such segment. */
+    /** Matches tokens in URL paths, as notification receivers use them, but not commit ids. */
     private static final Pattern IN_PATH = Pattern.compile(
             "(?<=/)(?![0-9a-f]{40}\\b)(?=[\\w~-]*[0-9])(?=[\\w~-]*[A-Za-z])[\\w~-]{20,}(?![\\w~-]|\\.\\w)");
 
@@ -55,19 +55,21 @@ final class Secrets {
             Pattern.compile("-D(?!zookeeper\\.|java\\.|jdk\\.|jute\\.|sun\\.|user\\.)([\\w.$-]+)=\\S+");
     private static final Pattern AGENT = Pattern.compile("(-(?:javaagent|agentlib|agentpath):[^\\s=]+)=\\S+");
 
-    /** A variable may as well have a number or a path, which would make other texts unreadable. */
+    /**
+     * Limits which values are redacted everywhere. Redacting plain numbers or paths would make other texts unreadable.
+     */
     private static final Pattern LIKE_A_SECRET = Pattern.compile("(?=.*\\d)(?=.*[A-Za-z])[^\\s/]{8,}");
 
     private final Set<String> removed = new HashSet<>();
 
-    /** Removes this value from every text. */
+    /** Marks a value for redaction from every text. */
     void learn(String value) {
         if (value.length() >= 6) {
             removed.add(value);
         }
     }
 
-    /** Returns the text without what looks like a secret. */
+    /** Redacts everything in a text that looks like a secret. */
     String text(String text) {
         String result = PEM.matcher(text).replaceAll(MASK);
         result = URL.matcher(Redaction.text(result))
@@ -81,8 +83,8 @@ final class Secrets {
         return KNOWN_FORM.matcher(result).replaceAll(MASK);
     }
 
-    /** Returns the text without the values that were removed elsewhere; to be called when everything was read. */
-    String withoutRemoved(String text) {
+    /** Redacts the values that were found elsewhere. Call this after everything has been read. */
+    String redactLearned(String text) {
         String result = text;
         for (String value : removed.stream()
                 .sorted(Comparator.comparingInt(String::length).reversed())
@@ -92,7 +94,7 @@ final class Secrets {
         return result;
     }
 
-    /** Returns an object of Kubernetes, or a part of one, without what may be a secret. */
+    /** Redacts possible secrets from a Kubernetes object, or from a part of one. */
     JsonNode object(JsonNode tree) {
         if (tree.isTextual()) {
             return TextNode.valueOf(text(tree.asText()));
@@ -109,7 +111,7 @@ final class Secrets {
         boolean secret = fields.path("kind").asText().equals("Secret");
         fields.properties().forEach(field -> {
             String name = field.getKey();
-            if (!name.equals("managedFields") && !(secret && DATA_OF_SECRETS.contains(name))) {
+            if (!name.equals("managedFields") && !(secret && SECRET_DATA_FIELDS.contains(name))) {
                 kept.set(name, field(name, field.getValue()));
             }
         });
@@ -120,10 +122,10 @@ final class Secrets {
         return switch (name) {
             case "annotations" -> annotations(value);
             case "env", "httpHeaders" -> variables(value);
-            // A password may be the argument behind the one that names it
+            // Masked entirely, because a password may be a separate argument after its option
             case "command", "args" -> masked(value);
             default ->
-                value.isTextual() && NAMED_LIKE_ONE.matcher(name).matches() && !NAMES_ONLY.contains(name)
+                value.isTextual() && SENSITIVE_NAME.matcher(name).matches() && !HARMLESS_FIELDS.contains(name)
                         ? masked(value)
                         : object(value);
         };
@@ -138,18 +140,18 @@ final class Secrets {
         return kept;
     }
 
-    /** Keeps the settings of the daemon, and references to Secrets, which have no values. */
+    /** Keeps the daemon's own settings, and references to Secrets, which contain no values. */
     private JsonNode variables(JsonNode all) {
         ArrayNode kept = JsonNodeFactory.instance.arrayNode();
         all.forEach(variable -> {
             String name = variable.path("name").asText();
             boolean setting = name.startsWith("ENSEMBLED_")
-                    && !NAMED_LIKE_ONE.matcher(name).matches();
-            ObjectNode shown = variable.deepCopy();
-            if (shown.has("value")) {
-                shown.set("value", setting ? object(shown.get("value")) : masked(shown.get("value")));
+                    && !SENSITIVE_NAME.matcher(name).matches();
+            ObjectNode copy = variable.deepCopy();
+            if (copy.has("value")) {
+                copy.set("value", setting ? object(copy.get("value")) : masked(copy.get("value")));
             }
-            kept.add(shown);
+            kept.add(copy);
         });
         return kept;
     }

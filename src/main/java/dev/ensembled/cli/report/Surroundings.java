@@ -2,16 +2,16 @@ package dev.ensembled.cli.report;
 
 import dev.ensembled.client.EnsembleResource;
 
-/** Where ensembles run: a cluster, or this machine. Adds to a report what is known there, in addition to the resources. */
+/** Collects diagnostics for a report from the environment in which the ensembles run: a cluster, or this machine. */
 public interface Surroundings extends AutoCloseable {
 
     /** Adds the daemon: its version, its state and its log. */
     void addDaemon(Report report);
 
     /**
-     * Adds an ensemble: its objects, events and logs, and what its servers answer.
+     * Adds an ensemble: its objects, events and logs, and the responses of its servers.
      *
-     * @param directory in the report, with a slash at its end
+     * @param directory the directory in the report, with a trailing slash
      */
     void addEnsemble(Report report, EnsembleResource ensemble, String directory);
 

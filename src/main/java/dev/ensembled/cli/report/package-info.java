@@ -1,2 +1,2 @@
-/** The archive for a bug report: what goes into it, and what is left out. */
+/** Builds the archive for a bug report, and redacts secrets from it. */
 package dev.ensembled.cli.report;

@@ -28,13 +28,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** The objects and logs of a cluster, read with the rights of a person. Reads no Secret, and changes nothing. */
+/** Collects objects and logs from a cluster with the user's own permissions. Reads no Secrets, and changes nothing. */
 final class ClusterSurroundings implements Surroundings {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String LOG_LIMITS = "&tailLines=3000&limitBytes=524288";
-    private static final int FIRST_ITEMS = 500;
+    private static final int LIST_LIMIT = 500;
 
-    /** By the API path before the namespace, what belongs to an ensemble besides its pods and volumes. */
+    /** The kinds that belong to an ensemble besides its pods and PVCs, by API path. */
     private static final Map<String, List<String>> KINDS = Map.of(
             "/api/v1", List.of("configmaps", "services"),
             "/apis/apps/v1", List.of("statefulsets"),
@@ -55,7 +55,7 @@ final class ClusterSurroundings implements Surroundings {
         String labels = Kubeconfig.DAEMON_LABELS.entrySet().stream()
                 .map(label -> label.getKey() + "=" + label.getValue())
                 .collect(Collectors.joining(","));
-        // Only its pods have a label for what they are.
+        // Only the pods have the component label, not the Deployment.
         report.object(
                 "daemon/deployments.yaml",
                 () -> list("/apis/apps/v1", daemonNamespace, "deployments", "app.kubernetes.io/name=ensembled"));
@@ -115,11 +115,11 @@ final class ClusterSurroundings implements Surroundings {
                     .forEach(pod -> names.add(pod.at("/metadata/name").asText() + PREVIOUS));
             return pods;
         });
-        String ofContainer = container.isEmpty() ? "" : "&container=" + container;
+        String containerParameter = container.isEmpty() ? "" : "&container=" + container;
         for (String name : names) {
             boolean previous = name.endsWith(PREVIOUS);
             String path = "/api/v1/namespaces/" + namespace + "/pods/" + name.replace(PREVIOUS, "") + "/log?previous="
-                    + previous + LOG_LIMITS + ofContainer;
+                    + previous + LOG_LIMITS + containerParameter;
             report.text(directory + name + ".log", () -> raw(path));
         }
         return names.stream().filter(name -> !name.endsWith(PREVIOUS)).toList();
@@ -147,7 +147,7 @@ final class ClusterSurroundings implements Surroundings {
         }
     }
 
-    /** A tunnel that the API server refuses closes each connection, without an answer. */
+    /** If the API server rejects a port-forward, its connections just close without a response. */
     private static String answer(String word, HostPort server, LocalPortForward tunnel) throws IOException {
         String answer = WordAnswers.to(word, server);
         if (answer.isEmpty()) {
@@ -158,7 +158,7 @@ final class ClusterSurroundings implements Surroundings {
         return answer;
     }
 
-    /** The history is a file of its own in the report. */
+    /** Removes the history, which the report has as a separate file. */
     private static JsonNode withoutHistory(JsonNode list) {
         list.path("items").forEach(item -> {
             if (item.path("data") instanceof com.fasterxml.jackson.databind.node.ObjectNode data) {
@@ -169,7 +169,7 @@ final class ClusterSurroundings implements Surroundings {
     }
 
     private String events(String namespace, String name) {
-        return items(get("/api/v1/namespaces/" + namespace + "/events?limit=" + FIRST_ITEMS))
+        return items(get("/api/v1/namespaces/" + namespace + "/events?limit=" + LIST_LIMIT))
                 .filter(event -> {
                     String object = event.at("/involvedObject/name").asText();
                     return name.isEmpty() || object.equals(name) || object.contains(name + "-");
@@ -192,7 +192,7 @@ final class ClusterSurroundings implements Surroundings {
     }
 
     private JsonNode list(String group, String namespace, String kind, String labels) {
-        JsonNode found = get(group + "/namespaces/" + namespace + "/" + kind + "?limit=" + FIRST_ITEMS
+        JsonNode found = get(group + "/namespaces/" + namespace + "/" + kind + "?limit=" + LIST_LIMIT
                 + "&labelSelector=" + URLEncoder.encode(labels, StandardCharsets.UTF_8));
         return Documents.list(items(found).toList());
     }

@@ -32,23 +32,23 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The API of a daemon.
+ * A client for the daemon's HTTP API.
  *
- * @param address without a path
- * @param token is sent as a bearer token; empty if the daemon requires none at that address
- * @param tunnel is closed with the connection
+ * @param address the base URL, without a path
+ * @param token the bearer token; empty if the daemon requires none at this address
+ * @param tunnel closed together with this client
  */
 public record DaemonApi(URI address, Optional<String> token, Closeable tunnel) implements Closeable {
-    private static final Duration CONNECT = Duration.ofSeconds(5);
-    /** The longest time until an answer begins. */
-    static final Duration ANSWER = Duration.ofSeconds(60);
-    /** The same for a plan: the daemon asks the servers of up to 100 ensembles, which may all be slow. */
-    private static final Duration PLAN = Duration.ofMinutes(5);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+    /** How long to wait for a response to begin. */
+    static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(60);
+    /** Plans get longer, because the daemon queries the servers of up to 100 ensembles, which may all be slow. */
+    private static final Duration PLAN_TIMEOUT = Duration.ofMinutes(5);
 
-    /** How long the daemon may take to read an annotation. */
-    private static final Duration PERMITTED = Duration.ofSeconds(10);
+    /** How long the daemon may take to notice an annotation. */
+    private static final Duration PERMISSION_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final Duration PAUSE = Duration.ofMillis(300);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(300);
 
     private static final int OK = 200;
     private static final int FORBIDDEN = 403;
@@ -61,34 +61,34 @@ public record DaemonApi(URI address, Optional<String> token, Closeable tunnel) i
     /**
      * Requests a plan.
      *
-     * @throws TargetException if the daemon cannot be reached, or answers with an error
+     * @throws TargetException if the daemon is unreachable, or responds with an error
      */
     public CommitPlan plan(PlanRequest request) {
-        return answered(() -> {
+        return translatingErrors(() -> {
             byte[] body = JSON.writeValueAsBytes(request);
             if (body.length > PlanRequest.MAX_BYTES) {
                 throw new TargetException(
                         "the files that define ensembles are more than the " + PlanRequest.MAX_BYTES / (1024 * 1024)
-                                + " MiB of which a plan can be made: name the files that you want a plan of",
+                                + " MiB that a plan supports: name the files to plan for",
                         null);
             }
-            return plan(send(post("/api/v1/plan", body, PLAN)));
+            return plan(send(post("/api/v1/plan", body, PLAN_TIMEOUT)));
         });
     }
 
     /**
-     * Brings back a part of a backup.
+     * Restores a subtree from a backup.
      *
-     * @param progress is told how far it is
-     * @throws TargetException if the daemon cannot be reached, refuses, or does not finish
+     * @param progress receives the intermediate reports
+     * @throws TargetException if the daemon is unreachable, rejects the request, or does not finish
      */
     public SubtreeReport restore(SubtreeRequest request, Consumer<SubtreeReport> progress) {
-        return answered(() -> {
+        return translatingErrors(() -> {
             HttpResponse<Stream<String>> response =
-                    permitted(post("/api/v1/restore", JSON.writeValueAsBytes(request), ANSWER));
+                    sendUntilPermitted(post("/api/v1/restore", JSON.writeValueAsBytes(request), RESPONSE_TIMEOUT));
             try (Stream<String> lines = response.body()) {
                 if (response.statusCode() != OK) {
-                    throw refused(
+                    throw rejected(
                             response.statusCode(), lines.collect(joining("\n")).getBytes(StandardCharsets.UTF_8));
                 }
                 SubtreeReport last = SubtreeReport.NONE;
@@ -112,27 +112,27 @@ public record DaemonApi(URI address, Optional<String> token, Closeable tunnel) i
                 cause);
     }
 
-    /** The daemon may read the annotation that permits a request a moment later than the client has written it. */
-    private static HttpResponse<Stream<String>> permitted(HttpRequest request)
+    /** Retries after a 403, because the daemon may not have seen the annotation that permits the request yet. */
+    private static HttpResponse<Stream<String>> sendUntilPermitted(HttpRequest request)
             throws IOException, InterruptedException {
         HttpClient client = client();
-        long end = System.nanoTime() + PERMITTED.toNanos();
+        long deadline = System.nanoTime() + PERMISSION_TIMEOUT.toNanos();
         HttpResponse<Stream<String>> response = client.send(request, BodyHandlers.ofLines());
-        while (response.statusCode() == FORBIDDEN && System.nanoTime() - end < 0) {
+        while (response.statusCode() == FORBIDDEN && System.nanoTime() - deadline < 0) {
             response.body().close();
-            Thread.sleep(PAUSE.toMillis());
+            Thread.sleep(RETRY_DELAY.toMillis());
             response = client.send(request, BodyHandlers.ofLines());
         }
         return response;
     }
 
     private interface Call<T> {
-        T make() throws IOException, InterruptedException;
+        T run() throws IOException, InterruptedException;
     }
 
-    private <T> T answered(Call<T> call) {
+    private <T> T translatingErrors(Call<T> call) {
         try {
-            return call.make();
+            return call.run();
         } catch (IOException e) {
             throw new TargetException(
                     "cannot reach the daemon at " + address + ": " + e
@@ -155,12 +155,12 @@ public record DaemonApi(URI address, Optional<String> token, Closeable tunnel) i
 
     private static HttpClient client() {
         return HttpClient.newBuilder()
-                .connectTimeout(CONNECT)
+                .connectTimeout(CONNECT_TIMEOUT)
                 .followRedirects(HttpClient.Redirect.NEVER)
                 .build();
     }
 
-    /** A tunnel to a pod can end before the answer. A plan changes nothing, so it is requested once more. */
+    /** Retries once, because a port-forward can break before the response arrives. A plan has no side effects. */
     private static HttpResponse<byte[]> send(HttpRequest request) throws IOException, InterruptedException {
         HttpClient client = client();
         try {
@@ -177,13 +177,13 @@ public record DaemonApi(URI address, Optional<String> token, Closeable tunnel) i
         try {
             tunnel.close();
         } catch (IOException e) {
-            // The answer is complete, and the process ends: a tunnel that cannot be closed is of no consequence.
+            // Harmless, because the response is complete and the process is about to exit.
         }
     }
 
     private CommitPlan plan(HttpResponse<byte[]> response) throws IOException {
         if (response.statusCode() != OK) {
-            throw refused(response.statusCode(), response.body());
+            throw rejected(response.statusCode(), response.body());
         }
         CommitPlan plan = JSON.readValue(response.body(), CommitPlan.class);
         if (plan == null || !plan.isKnown()) {
@@ -195,7 +195,7 @@ public record DaemonApi(URI address, Optional<String> token, Closeable tunnel) i
         return plan;
     }
 
-    private TargetException refused(int status, byte[] body) {
+    private TargetException rejected(int status, byte[] body) {
         return new TargetException("the daemon at " + address + " refused the request: " + error(status, body), null);
     }
 

@@ -15,7 +15,7 @@ import java.util.Set;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 
-/** The options by which a person chooses the daemon that answers a command. */
+/** The options that select the daemon to which a command connects. */
 public final class DaemonOptions {
     private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "[::1]");
 
@@ -63,7 +63,7 @@ public final class DaemonOptions {
                 .orElseGet(() -> target.forwardedPort(options.namespace));
     }
 
-    /** Returns which daemon answers, if a person may have expected another one. */
+    /** Returns a note that says which daemon is used, if the user may expect a different one. */
     public Optional<String> note(TargetOptions target) {
         return options.server == null ? target.note() : Optional.empty();
     }

@@ -11,12 +11,12 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * What a command means whose options name neither a cluster nor a state directory. In a clone of the repository that a local daemon
- * follows, it is that daemon, which no cluster can follow. Elsewhere a cluster comes first: a command that is meant for it must not
- * change ensembles on a laptop, or the other way round.
+ * The target of a command whose options name neither a cluster nor a state directory. Inside a clone of a local
+ * daemon's repository, the target is that daemon, since no cluster can follow that repository. Elsewhere a cluster
+ * takes precedence, so that a command meant for the cluster does not change local ensembles.
  *
- * @param dir the state directory of a local daemon; empty for the cluster of the kubeconfig
- * @param note which of the two answers, if a person may have expected the other one
+ * @param dir the state directory of a local daemon; empty for the kubeconfig's cluster
+ * @param note says which target was chosen, if the user may expect the other
  */
 record DefaultTarget(Optional<Path> dir, Optional<String> note) {
     static final DefaultTarget CLUSTER = new DefaultTarget(Optional.empty(), Optional.empty());
@@ -26,10 +26,10 @@ record DefaultTarget(Optional<Path> dir, Optional<String> note) {
     }
 
     /**
-     * Chooses between the daemons that this user runs and a cluster.
+     * Chooses between this user's running daemons and a cluster.
      *
-     * @param hasCluster whether there is a cluster to choose
-     * @throws TargetException if several daemons may be meant
+     * @param hasCluster whether a cluster is configured
+     * @throws TargetException if the choice between several daemons is ambiguous
      */
     static DefaultTarget of(List<UserDaemons.Entry> running, Path workingDirectory, BooleanSupplier hasCluster) {
         if (running.isEmpty()) {
@@ -62,7 +62,7 @@ record DefaultTarget(Optional<Path> dir, Optional<String> note) {
     private static Path only(List<UserDaemons.Entry> daemons) {
         if (daemons.size() > 1) {
             throw new TargetException(
-                    daemons.size() + " local daemons run, and each of them may be meant: add " + options(daemons),
+                    daemons.size() + " local daemons are running, so the target is ambiguous: add " + options(daemons),
                     null);
         }
         return daemons.get(0).dir();

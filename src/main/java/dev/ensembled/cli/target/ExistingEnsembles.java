@@ -30,10 +30,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** Reads ensembles that ensembled does not manage, with the rights of a person. Changes nothing. */
+/** Reads ensembles that ensembled does not manage, with the user's own permissions. Changes nothing. */
 public final class ExistingEnsembles implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final int PATIENCE_SECONDS = 10;
+    private static final int EXEC_TIMEOUT_SECONDS = 10;
 
     private final KubernetesClient client;
     private final String cluster;
@@ -44,9 +44,9 @@ public final class ExistingEnsembles implements AutoCloseable {
     }
 
     /**
-     * Reads a StatefulSet and what belongs to it, and asks its servers.
+     * Reads a StatefulSet and its related objects, and queries its servers.
      *
-     * @throws TargetException if it does not exist, or cannot be read, or no server answers
+     * @throws TargetException if the StatefulSet is missing or unreadable, or no server responds
      */
     public FoundEnsemble read(String namespace, String name) {
         JsonNode set = get("/apis/apps/v1/namespaces/" + namespace + "/statefulsets/" + name)
@@ -58,14 +58,14 @@ public final class ExistingEnsembles implements AutoCloseable {
         Map<Boolean, List<JsonNode>> pods = list("/api/v1/namespaces/" + namespace + "/pods")
                 .collect(partitioningBy(pod ->
                         pod.at("/metadata/ownerReferences/0/name").asText().equals(name)));
-        // A Service may select one pod, by a label that its template does not have.
-        List<Map<String, String>> labelled = Stream.concat(
+        // A Service may select a single pod, by a label that is not in the pod template.
+        List<Map<String, String>> labelSets = Stream.concat(
                         Stream.of(labels), pods.get(true).stream().map(ExistingEnsembles::labels))
                 .toList();
         Map<String, String> selector = texts(set.at("/spec/selector/matchLabels"));
         return new FoundEnsemble(
                 set,
-                selecting(labelled, "/api/v1/namespaces/" + namespace + "/services", "/spec/selector"),
+                selecting(labelSets, "/api/v1/namespaces/" + namespace + "/services", "/spec/selector"),
                 selecting(
                         List.of(labels),
                         "/apis/policy/v1/namespaces/" + namespace + "/poddisruptionbudgets",
@@ -77,11 +77,11 @@ public final class ExistingEnsembles implements AutoCloseable {
                 server(set));
     }
 
-    /** Returns the objects of a list whose selector matches any of these labels. */
-    private List<JsonNode> selecting(List<Map<String, String>> labelled, String path, String selector) {
+    /** Returns the objects in a list whose selector matches any of these label sets. */
+    private List<JsonNode> selecting(List<Map<String, String>> labelSets, String path, String selector) {
         return list(path)
                 .filter(object -> !object.at(selector).isEmpty()
-                        && labelled.stream().anyMatch(labels -> labels.entrySet()
+                        && labelSets.stream().anyMatch(labels -> labels.entrySet()
                                 .containsAll(texts(object.at(selector)).entrySet())))
                 .toList();
     }
@@ -95,7 +95,7 @@ public final class ExistingEnsembles implements AutoCloseable {
         return texts(pod.at("/metadata/labels"));
     }
 
-    /** The description by the first server that answers. */
+    /** Returns the description of the first server that responds. */
     private ServerDescription server(JsonNode set) {
         int first = set.at("/spec/ordinals/start").asInt();
         String reason = "it has no replicas";
@@ -111,7 +111,7 @@ public final class ExistingEnsembles implements AutoCloseable {
                 "no server answers, and only an ensemble that serves can be adopted: " + reason, null);
     }
 
-    /** @throws IOException if the server does not answer; another one may */
+    /** Throws an IOException if this server does not respond, so that the caller can try the next. */
     private ServerDescription describe(JsonNode set, String name) throws IOException {
         PodResource pod = client.pods()
                 .inNamespace(set.at("/metadata/namespace").asText())
@@ -122,7 +122,7 @@ public final class ExistingEnsembles implements AutoCloseable {
             try {
                 return ServerDescription.read(address, command -> output(pod.inContainer(container), command));
             } catch (IOException e) {
-                // If the port is not forwarded, its connections only end.
+                // A failed port-forward shows only as closed connections, so report its own error if it has one.
                 throw clients.getServerThrowables().stream()
                         .findFirst()
                         .map(failure -> new IOException(reason(failure), failure))
@@ -140,13 +140,15 @@ public final class ExistingEnsembles implements AutoCloseable {
                 : String.valueOf(forwarding.getMessage());
     }
 
-    /** @throws TargetException if nothing was written: what a server is configured with must not be guessed */
+    /**
+     * Runs a command in a container. Empty output is an error, because a server's configuration must not be guessed.
+     */
     private static String output(ContainerResource container, String... command) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
         String problem = "";
         try (ExecWatch watch = container.writingOutput(out).writingError(errors).exec(command)) {
-            watch.exitCode().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            watch.exitCode().get(EXEC_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (KubernetesClientException | ExecutionException | TimeoutException e) {
             problem = String.valueOf(e.getMessage());
         } catch (InterruptedException e) {

@@ -20,7 +20,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
-/** Opens the cluster of a kubeconfig. In a pod without a kubeconfig, this is the cluster of its service account. */
+/** Connects to the cluster of a kubeconfig or, in a pod without a kubeconfig, to the cluster of its service account. */
 final class Kubeconfig {
     private static final int TIMEOUT = (int) Duration.ofSeconds(10).toMillis();
 
@@ -32,7 +32,7 @@ final class Kubeconfig {
 
     static Ensembles open(
             Optional<Path> file, Optional<String> context, Optional<String> namespace, boolean allNamespaces) {
-        Config config = impatient(config(file, context));
+        Config config = withShortTimeouts(config(file, context));
         Optional<String> found = namespace.or(() -> Optional.ofNullable(config.getNamespace()));
         String options = file.map(path -> " --kubeconfig " + path).orElse("")
                 + context.map(name -> " --context " + name).orElse("");
@@ -45,10 +45,10 @@ final class Kubeconfig {
     }
 
     static ClusterSurroundings surroundings(Optional<Path> file, Optional<String> context, String daemonNamespace) {
-        return new ClusterSurroundings(client(impatient(config(file, context))), daemonNamespace);
+        return new ClusterSurroundings(client(withShortTimeouts(config(file, context))), daemonNamespace);
     }
 
-    private static Config impatient(Config config) {
+    private static Config withShortTimeouts(Config config) {
         config.setRequestTimeout(TIMEOUT);
         config.setConnectionTimeout(TIMEOUT);
         config.setRequestRetryBackoffLimit(0);
@@ -61,14 +61,14 @@ final class Kubeconfig {
     }
 
     /**
-     * Connects to the daemon through a forwarded port of its pod. The right to forward it is enough there, and the daemon may not have the right to
-     * review a token.
+     * Connects to the daemon through a port-forward to its pod. No token is sent: permission to port-forward is
+     * sufficient, and the daemon may lack the RBAC permission to review tokens.
      */
     static DaemonApi forward(Optional<Path> file, Optional<String> context, String namespace) {
         Config config = config(file, context);
-        // The tunnel opens with the first request, and must not close before its answer.
-        config.setRequestTimeout((int) DaemonApi.ANSWER.toMillis());
-        config.setConnectionTimeout((int) DaemonApi.ANSWER.toMillis());
+        // The tunnel opens with the first request, and must stay open until the response arrives.
+        config.setRequestTimeout((int) DaemonApi.RESPONSE_TIMEOUT.toMillis());
+        config.setConnectionTimeout((int) DaemonApi.RESPONSE_TIMEOUT.toMillis());
         KubernetesClient client = client(config);
         Pod pod = daemon(client, namespace, description(config));
         LocalPortForward tunnel = client.pods().resource(pod).portForward(DAEMON_PORT);
@@ -101,9 +101,10 @@ final class Kubeconfig {
     private static KubernetesClient client(Config config) {
         return new KubernetesClientBuilder()
                 .withConfig(config)
-                // Commands read trees, and to load the client's models would take longer than the rest of a command.
+                // Commands work on JSON trees, because loading the client's model classes would take longer than the
+                // rest of a command.
                 .withKubernetesSerialization(new KubernetesSerialization(new ObjectMapper(), false))
-                // The client of the JDK starts faster than that of Vert.x.
+                // The JDK's HTTP client starts faster than Vert.x's.
                 .withHttpClientFactory(new JdkHttpClientFactory())
                 .build();
     }
@@ -131,8 +132,8 @@ final class Kubeconfig {
     }
 
     /**
-     * Whether there is a cluster to which a command without options goes. Programs that delete a cluster leave a kubeconfig without
-     * any context behind.
+     * Whether a default cluster is configured. The file alone is not enough: tools that delete a cluster leave a
+     * kubeconfig without a context.
      */
     static boolean exists() {
         Config config = Config.autoConfigure(null);

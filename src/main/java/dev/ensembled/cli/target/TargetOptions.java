@@ -13,7 +13,7 @@ import java.util.Optional;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 
-/** The options by which a person chooses the ensembles of a command: a cluster, or a local daemon. */
+/** The options that select where a command finds its ensembles: a cluster, or a local daemon. */
 public final class TargetOptions {
     static final Path DEFAULT_DIR = Path.of(".ensembled");
 
@@ -26,7 +26,7 @@ public final class TargetOptions {
         @Option(
                 names = "--local",
                 description = {
-                    "Use the local daemon of ./.ensembled; if there is none, the one that you run. This is the default if it",
+                    "Use the local daemon of ./.ensembled; if there is none, your running daemon. This is the default if it",
                     "runs in ./.ensembled or follows the repository of this clone, or if there is no kubeconfig."
                 })
         private boolean local;
@@ -49,7 +49,7 @@ public final class TargetOptions {
         @Option(
                 names = {"-n", "--namespace"},
                 paramLabel = "NAMESPACE",
-                description = "Namespace (default: that of the context; all namespaces of a local daemon).")
+                description = "Namespace (default: the context's namespace; all namespaces for a local daemon).")
         private String namespace;
 
         boolean cluster() {
@@ -60,13 +60,13 @@ public final class TargetOptions {
     /**
      * Opens the ensembles that the options select.
      *
-     * @throws TargetException if the options exclude each other, or the target does not exist
+     * @throws TargetException if the options conflict, or the target does not exist
      */
     public Ensembles open() {
         return open(false);
     }
 
-    /** Like {@link #open()}, for all namespaces if that is asked for. */
+    /** Like {@link #open()}, optionally for all namespaces. */
     public Ensembles open(boolean allNamespaces) {
         if (options.cluster() && (options.local || options.dir != null)) {
             throw TargetException.invalidArguments(
@@ -86,12 +86,12 @@ public final class TargetOptions {
                         allNamespaces));
     }
 
-    /** Returns the state directory of the local daemon, if that is chosen or meant. */
+    /** Returns the state directory if the target is a local daemon, explicitly or by default. */
     Optional<Path> localDirectory() {
         return chosen().dir();
     }
 
-    /** Returns which target answers, if a person may have expected another one. */
+    /** Returns a note that says which target is used, if the user may expect a different one. */
     public Optional<String> note() {
         return chosen().note();
     }
@@ -120,12 +120,12 @@ public final class TargetOptions {
         return options.local && found.dir().isEmpty() ? DefaultTarget.local(DEFAULT_DIR) : found;
     }
 
-    /** Opens the cluster for ensembles that ensembled does not manage. */
+    /** Connects to the cluster to read ensembles that ensembled does not manage. */
     public ExistingEnsembles existing() {
         return Kubeconfig.existing(Optional.ofNullable(options.kubeconfig), Optional.ofNullable(options.context));
     }
 
-    /** Opens what there is around the ensembles, for a report. */
+    /** Opens the source of diagnostics for a report. */
     public Surroundings surroundings(String daemonNamespace) {
         return localDirectory()
                 .<Surroundings>map(LocalSurroundings::new)
@@ -135,7 +135,7 @@ public final class TargetOptions {
                         daemonNamespace));
     }
 
-    /** Forwards a port of the daemon's pod. */
+    /** Connects to the daemon through a port-forward to its pod. */
     DaemonApi forwardedPort(String daemonNamespace) {
         return Kubeconfig.forward(
                 Optional.ofNullable(options.kubeconfig), Optional.ofNullable(options.context), daemonNamespace);

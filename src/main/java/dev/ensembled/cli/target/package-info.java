@@ -1,2 +1,2 @@
-/** The options by which a command finds its ensembles and its daemon. */
+/** How a command finds and connects to its ensembles and its daemon. */
 package dev.ensembled.cli.target;

@@ -12,14 +12,14 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Knows which ensembles have not served yet since the view began. Their servers are down and cannot be read, as expected: to
- * name that would look like a failure. What a person must repair is shown at once. Thread-safe.
+ * Tracks which ensembles have not served yet since the view started. Their servers are expected to be down, and
+ * reporting that would look like a failure. Problems that need user action are still shown immediately. Thread-safe.
  */
 final class FirstStart {
     private final Set<EnsembleId> served = new HashSet<>();
 
-    /** Whether all that is to be said of an ensemble is that its servers start. */
-    synchronized boolean isOf(EnsembleId id, ReconcileCycle.Result result) {
+    /** Whether an ensemble is in its first start, with nothing else to report. */
+    synchronized boolean isStarting(EnsembleId id, ReconcileCycle.Result result) {
         List<Member> members = result.observed().members();
         if (result.decision().isDone()
                 || (!members.isEmpty() && members.stream().allMatch(Member::serves))) {
@@ -34,7 +34,7 @@ final class FirstStart {
                 && members.stream().noneMatch(FirstStart::crashed);
     }
 
-    /** Forgets all ensembles but these: one that is made anew starts again. */
+    /** Forgets all other ensembles, so that a recreated ensemble counts as starting again. */
     synchronized void retain(Collection<EnsembleId> ids) {
         served.retainAll(ids);
     }

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Function;
 
-/** The lines that show the ensembles at one time. Pure. */
+/** Renders one frame of the live view. Pure. */
 final class Frame {
     private static final int MAX_NOTES = 20;
     private static final String ROW = "    %-3s %-12s %-14s %-12s %-6s %s";
@@ -26,9 +26,9 @@ final class Frame {
     /**
      * Returns the lines of a frame.
      *
-     * @param start knows which ensembles start
-     * @param withTls returns the addresses of an ensemble for clients with TLS, if it has any
-     * @param git the lines about the Git source
+     * @param start tracks which ensembles are starting
+     * @param withTls returns an ensemble's TLS connect string, if it has one
+     * @param git the lines about the Git sources
      */
     static List<String> of(
             SortedMap<EnsembleId, ReconcileResult> latestResults,
@@ -43,7 +43,7 @@ final class Frame {
         return lines.stream().map(SafeText::of).toList();
     }
 
-    /** Returns the state of each Git source by its name, and what of it is not in force. */
+    /** Returns the state of each Git source, with its unsynced ensembles and warnings. */
     static List<String> git(Map<String, GitState> sources) {
         List<String> lines = new ArrayList<>();
         sources.forEach((name, git) -> lines.addAll(git(sources.size() == 1 ? "Git" : "Git source " + name, git)));
@@ -83,7 +83,7 @@ final class Frame {
         List<String> lines = new ArrayList<>();
         Optional<EnsembleStatus> status = latest.result().map(result -> result.status());
         boolean starts =
-                latest.result().filter(result -> start.isOf(id, result)).isPresent();
+                latest.result().filter(result -> start.isStarting(id, result)).isPresent();
         lines.add("  " + id + "  "
                 + status.map(reported -> starts ? starting(reported) : headline(reported))
                         .orElse("not observed yet"));
@@ -121,7 +121,7 @@ final class Frame {
                 .toList();
     }
 
-    /** Returns what an ensemble does whose servers start for the first time. */
+    /** Returns the headline for an ensemble's first start. */
     static String starting(EnsembleStatus status) {
         int servers = status.members().size();
         return "starting " + servers + (servers == 1 ? " server" : " servers");

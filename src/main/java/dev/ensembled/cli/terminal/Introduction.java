@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What {@code ensembled local} prints first: the repository, the addresses and files, and how to push a change. Pure.
+ * The banner of {@code ensembled local}: the repository, the addresses and files, and how to push a change. Pure.
  *
- * @param repository the URL of the repository, or its path on this machine
- * @param untouched whether the repository still is as it was made from the sample, so that the change of the example is one
+ * @param repository the URL of the repository, or its local path
+ * @param untouched whether the repository still matches the sample, so that the suggested edit is a real change
  */
 record Introduction(String repository, boolean untouched, String web, String health, Path dir) {
 

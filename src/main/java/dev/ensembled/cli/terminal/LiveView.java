@@ -22,15 +22,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * Shows the ensembles of the local platform where {@code ensembled local} was started: redrawn in place on a terminal,
- * otherwise one plain line per change.
+ * The console output of {@code ensembled local}. On a terminal it is redrawn in place; otherwise each change is printed
+ * as one plain line.
  */
 @Singleton
 public class LiveView implements Driver.Listener, AutoCloseable {
     private static final int MISCONFIGURED = 2;
     private static final long REDRAW_MILLIS = 300;
     private static final String UP_AND_CLEAR = "\u001b[%dA\u001b[J";
-    /** A terminal cuts long lines off: each that it wrapped would be left behind by the next frame. */
+    /** Turns off line wrapping, because the next frame would not erase the wrapped lines. */
     private static final String WITHOUT_WRAPPING = "\u001b[?7l%s\u001b[?7h";
 
     private final Settings settings;
@@ -49,16 +49,16 @@ public class LiveView implements Driver.Listener, AutoCloseable {
     }
 
     /**
-     * Shows what there is from now on.
+     * Prints the banner, and starts the view.
      *
-     * @param web the address of the page
-     * @param health the address of the health endpoints
-     * @param tls returns the addresses of an ensemble for clients with TLS, if it has any
+     * @param web the URL of the web UI
+     * @param health the URL of the health endpoints
+     * @param tls returns an ensemble's TLS connect string, if it has one
      */
     public void start(String web, String health, Function<EnsembleId, Optional<String>> tls) {
         withTls = tls;
         introduction(web, health).lines().forEach(out::println);
-        Runtime.getRuntime().addShutdownHook(new Thread(this::stopping, "live-view-end"));
+        Runtime.getRuntime().addShutdownHook(new Thread(this::onShutdown, "live-view-end"));
         if (!settings.terminal()) {
             driver.listen(this);
         }
@@ -70,26 +70,26 @@ public class LiveView implements Driver.Listener, AutoCloseable {
     private Introduction introduction(String web, String health) {
         Path dir = settings.local().dir();
         String url = settings.git().uri().orElse("none; set ENSEMBLED_GIT_URI");
-        Optional<Path> here = ClonedDirectories.directory(url);
+        Optional<Path> localPath = ClonedDirectories.directory(url);
         return new Introduction(
-                here.map(Path::toString).orElse(SafeText.of(url)),
-                here.filter(SampleRepository::isUntouched).isPresent(),
+                localPath.map(Path::toString).orElse(SafeText.of(url)),
+                localPath.filter(SampleRepository::isUntouched).isPresent(),
                 web,
                 health,
                 dir);
     }
 
-    /** Ctrl-C ends the servers as well, at the same moment, and they must not be shown as crashed. */
-    private void stopping() {
+    /** Closes the view first, because Ctrl-C also kills the servers, and they must not be shown as crashed. */
+    private void onShutdown() {
         if (!closed) {
             closed = true;
-            // A terminal has shown the key in the last line
+            // A terminal has echoed ^C on the last line
             out.println((settings.terminal() ? "\n" : "") + "Stopping all processes; the data is kept in "
                     + settings.local().dir());
         }
     }
 
-    /** Says why nothing runs, and ends the process: a person waits at the terminal. */
+    /** Prints why the daemon cannot start, and exits, since a user is waiting at the terminal. */
     public void refuse(String problem) {
         System.err.println("ensembled: " + SafeText.of(problem));
         Quarkus.asyncExit(MISCONFIGURED);
@@ -143,7 +143,7 @@ public class LiveView implements Driver.Listener, AutoCloseable {
         latest.unreportedFailure().ifPresent(failure -> lines.add("reconciliation failed: " + failure));
         latest.result().ifPresent(result -> {
             lines.addAll(Frame.findings(result.status()));
-            if (start.isOf(id, result)) {
+            if (start.isStarting(id, result)) {
                 lines.add(Frame.starting(result.status()));
                 return;
             }

@@ -7,13 +7,16 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** What a person can paste into a shell. */
+/** Formats commands that the user can paste into a shell. */
 final class Shell {
     private static final Pattern PLAIN = Pattern.compile("[\\w@%+=:,./-]+");
 
     private Shell() {}
 
-    /** Returns a command that starts this program in any directory: its name if it is on the path, otherwise its launcher. */
+    /**
+     * Returns a command that starts this program from any directory: its name if it is on the PATH, or else its
+     * launcher's path.
+     */
     static String program() {
         String name = System.getProperty("ensembled.program", "ensembled");
         boolean onPath = Stream.of(
@@ -30,7 +33,7 @@ final class Shell {
                         .orElse(name);
     }
 
-    /** Returns a text as one word. */
+    /** Quotes a text as one shell word, if necessary. */
     static String word(String text) {
         return PLAIN.matcher(text).matches() ? text : "'" + text.replace("'", "'\\''") + "'";
     }

@@ -15,7 +15,7 @@ import org.yaml.snakeyaml.nodes.NodeId;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.resolver.Resolver;
 
-/** Trees as texts for scripts. */
+/** Serializes JSON trees for machine-readable output. */
 public final class Documents {
     private static final ObjectMapper JSON = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
 
@@ -29,17 +29,17 @@ public final class Documents {
         return list;
     }
 
-    /** Returns indented JSON without a line separator at its end. */
+    /** Returns indented JSON without a trailing newline. */
     public static String json(JsonNode tree) {
-        return written(JSON, tree);
+        return serialize(JSON, tree);
     }
 
-    /** Returns a YAML document without a line separator at its end. */
+    /** Returns a YAML document without a trailing newline. */
     public static String yaml(JsonNode tree) {
-        return written(Yaml.MAPPER, tree).stripTrailing();
+        return serialize(Yaml.MAPPER, tree).stripTrailing();
     }
 
-    private static String written(ObjectMapper mapper, JsonNode tree) {
+    private static String serialize(ObjectMapper mapper, JsonNode tree) {
         try {
             return mapper.writeValueAsString(tree);
         } catch (JsonProcessingException e) {
@@ -47,7 +47,7 @@ public final class Documents {
         }
     }
 
-    /** Loaded only if it is used. */
+    /** A holder class, so that the YAML mapper is loaded only when needed. */
     private static final class Yaml {
         private static final YAMLMapper MAPPER = new YAMLMapper(YAMLFactory.builder()
                 .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
@@ -59,7 +59,7 @@ public final class Documents {
                 .build());
     }
 
-    /** Quotes what YAML 1.1 reads as another type, such as 1:2:3, which is a number to base 60. */
+    /** Quotes strings that YAML 1.1 would read as another type, such as 1:2:3, a base 60 number. */
     private static final class Quotes extends StringQuotingChecker.Default {
         private static final long serialVersionUID = 1;
 

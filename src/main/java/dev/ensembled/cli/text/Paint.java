@@ -1,15 +1,15 @@
 package dev.ensembled.cli.text;
 
 /**
- * Colors, on a terminal only.
+ * Applies ANSI colors.
  *
  * @param enabled whether colors are used
  */
 public record Paint(boolean enabled) {
-    /** Colors if the launcher found that standard output is a terminal, and NO_COLOR is not set. */
+    /** Enables colors if the launcher found that standard output is a terminal, and NO_COLOR is not set. */
     public static Paint ofEnvironment() {
-        String refused = System.getenv("NO_COLOR");
-        return new Paint(Boolean.getBoolean("ensembled.terminal") && (refused == null || refused.isEmpty()));
+        String noColor = System.getenv("NO_COLOR");
+        return new Paint(Boolean.getBoolean("ensembled.terminal") && (noColor == null || noColor.isEmpty()));
     }
 
     public String bold(String text) {

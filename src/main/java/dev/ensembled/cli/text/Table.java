@@ -8,17 +8,17 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A table in the form of {@code kubectl}: columns are as wide as their longest value, and separated by three spaces. If that is
- * too wide for a person to read, the widest columns are wrapped between words.
+ * A table in the style of {@code kubectl}: columns are as wide as their longest value, and separated by three spaces.
+ * If the table is too wide, the widest columns are wrapped at word boundaries.
  */
 public final class Table {
     private static final String GAP = "   ";
 
-    /** For a log or a file, which has no width. */
+    /** Used when the output is not a terminal. */
     private static final int DEFAULT_WIDTH = 120;
 
     /** Some terminals report no width, or zero. */
-    private static final int SMALLEST_WIDTH = 40;
+    private static final int MIN_WIDTH = 40;
 
     private final List<Row> rows = new ArrayList<>();
     private final int columns;
@@ -41,7 +41,7 @@ public final class Table {
         return this;
     }
 
-    /** Returns one line for each row, without spaces at their ends. */
+    /** Returns one line for each row, without trailing spaces. */
     public List<String> lines() {
         return lines(Integer.MAX_VALUE);
     }
@@ -49,7 +49,7 @@ public final class Table {
     /** Returns the lines, wrapped to the width of the terminal, which the launcher passes on. */
     public List<String> wrapped() {
         int width = Integer.getInteger("ensembled.columns", 0);
-        return lines(width < SMALLEST_WIDTH ? DEFAULT_WIDTH : width);
+        return lines(width < MIN_WIDTH ? DEFAULT_WIDTH : width);
     }
 
     List<String> lines(int width) {
@@ -71,7 +71,7 @@ public final class Table {
         return rows.stream().flatMap(row -> lines(row, widths)).toList();
     }
 
-    /** Takes one character from the widest column in which all words have space. */
+    /** Narrows by one character the widest column that is still wider than its longest word. */
     private static boolean narrow(int[] widths, int[] words) {
         OptionalInt widest = IntStream.range(0, widths.length)
                 .filter(column -> widths[column] > words[column])
@@ -108,7 +108,7 @@ public final class Table {
         return lines;
     }
 
-    /** The spaces at the beginning of a cell indent it, and belong to its first word. */
+    /** Leading spaces are indentation, and stay attached to the first word. */
     private static String[] words(String cell) {
         return cell.split("(?<=\\S) ");
     }

@@ -1,2 +1,2 @@
-/** How values look on a terminal: tables, emphasis. */
+/** Output helpers: tables, colors, JSON and YAML. */
 package dev.ensembled.cli.text;

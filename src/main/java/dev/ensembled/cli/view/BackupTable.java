@@ -18,7 +18,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** What {@code backups} prints. Pure. */
+/** The output of {@code backups}. Pure. */
 public final class BackupTable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int KIB = 1024;
@@ -33,7 +33,7 @@ public final class BackupTable {
         this.now = now;
     }
 
-    /** Returns the table, and what happens next. */
+    /** Returns the table, followed by when the next backup is due. */
     public List<String> lines(Paint paint) {
         List<String> lines = new ArrayList<>();
         if (status.backups().isEmpty()) {
@@ -69,7 +69,7 @@ public final class BackupTable {
         return status.newest().map(newest -> spec.next(newest.instant()));
     }
 
-    /** Returns the status of the backups for scripts. */
+    /** Returns the backup status as JSON. */
     public ObjectNode json() {
         ObjectNode root = JSON.createObjectNode();
         root.put("namespace", ensemble.id().namespace());
@@ -93,7 +93,7 @@ public final class BackupTable {
                         + (backup.stop() == null ? "" : ", before a stop"));
     }
 
-    /** Returns one backup in a line. */
+    /** Describes a backup in one line. */
     public static String describe(Backup backup) {
         return text(backup.time()) + ", " + text(backup.znodes()) + " znodes, " + size(backup.bytes()) + ", took "
                 + took(backup);

@@ -5,7 +5,7 @@ import dev.ensembled.reconciler.spec.model.FieldChange;
 import dev.ensembled.reconciler.spec.model.SafeText;
 import java.util.List;
 
-/** Changed fields of a spec as text for people, each with its value before and after. */
+/** Formats changed spec fields, each with its old and new value. */
 final class ChangeLines {
     private static final String INDENT = "  ";
     private static final String UNSET = "(unset)";

@@ -6,7 +6,7 @@ import dev.ensembled.client.Summary;
 import dev.ensembled.reconciler.report.ReportedFinding;
 import java.util.function.UnaryOperator;
 
-/** The color of a state: green if nothing is to be done, yellow while it waits or is at risk, red if a person must act. */
+/** The color of a state: green if settled, yellow if waiting or at risk, red if user action is required. */
 final class Colors {
     private Colors() {}
 

@@ -15,15 +15,15 @@ import java.util.stream.Collectors;
 
 /** The table of {@code get}: one line for each ensemble. Pure. */
 public final class EnsembleTable {
-    private static final int REASON = 60;
-    private static final int COMMIT = 10;
+    private static final int MAX_REASON_LENGTH = 60;
+    private static final int COMMIT_LENGTH = 10;
 
     private EnsembleTable() {}
 
     /**
      * Returns the lines.
      *
-     * @param wide with more columns, and with the whole reason
+     * @param wide whether to add more columns, and show the full reason
      */
     public static List<String> of(List<EnsembleResource> ensembles, boolean wide, Paint paint, Instant now) {
         Table table = wide
@@ -102,16 +102,17 @@ public final class EnsembleTable {
     }
 
     private static String shortened(String reason) {
-        return reason.codePointCount(0, reason.length()) <= REASON
+        return reason.codePointCount(0, reason.length()) <= MAX_REASON_LENGTH
                 ? reason
-                : reason.substring(0, reason.offsetByCodePoints(0, REASON - 3)).stripTrailing() + "...";
+                : reason.substring(0, reason.offsetByCodePoints(0, MAX_REASON_LENGTH - 3))
+                                .stripTrailing() + "...";
     }
 
     private static String commit(EnsembleResource ensemble) {
         return Optional.ofNullable(ensemble.status().source())
                 .flatMap(source -> Optional.ofNullable(source.commit()))
                 .map(SafeText::of)
-                .map(commit -> commit.length() > COMMIT ? commit.substring(0, COMMIT) : commit)
+                .map(commit -> commit.length() > COMMIT_LENGTH ? commit.substring(0, COMMIT_LENGTH) : commit)
                 .orElse("-");
     }
 }

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** The rollouts of one ensemble as text for people: the newest commit last, as its steps are. */
+/** Formats an ensemble's rollout history as text, oldest commit first. */
 public final class HistoryLines {
     private static final int SHORT_COMMIT = 10;
     private static final String INDENT = "  ";
@@ -28,7 +28,7 @@ public final class HistoryLines {
         this.now = now;
     }
 
-    /** Returns the lines about these commits. */
+    /** Returns the lines for these commits. */
     public static List<String> of(List<RecordedCommit> commits, Paint paint, Instant now) {
         HistoryLines lines = new HistoryLines(paint, now);
         List<String> all = new ArrayList<>();

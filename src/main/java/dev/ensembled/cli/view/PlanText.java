@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 
-/** A plan as text for people: the result first, then each ensemble that changes. */
+/** Formats a plan as text: the overall result first, then each ensemble that changes. */
 public final class PlanText {
     private static final String INDENT = "  ";
 
     private final Paint paint;
     private final List<String> lines = new ArrayList<>();
 
-    /** The number of the last row of a table of steps. */
+    /** The number of the last step that was printed. */
     private int row;
 
     private PlanText(Paint paint) {
@@ -54,7 +54,7 @@ public final class PlanText {
         plan.findings().forEach(finding -> lines.add(INDENT + paint.yellow("at risk") + ": " + safe(finding.line())));
         lines.addAll(ChangeLines.of(plan.changes(), paint));
         row = 0;
-        steps(plan.steps());
+        writeSteps(plan.steps());
         plan.evictions().stream()
                 .filter(trial -> !trial.allowed())
                 .forEach(trial -> lines.add(INDENT
@@ -67,12 +67,12 @@ public final class PlanText {
         if (plan.afterGate() != null) {
             lines.add("");
             lines.add(INDENT + paint.bold(safe(PlanSummary.of(plan.afterGate()))) + ":");
-            steps(plan.afterGate().steps());
-            held(plan.afterGate().ending());
+            writeSteps(plan.afterGate().steps());
+            writeClosedGate(plan.afterGate().ending());
         }
     }
 
-    private void steps(List<PlannedStep> steps) {
+    private void writeSteps(List<PlannedStep> steps) {
         if (steps.isEmpty()) {
             return;
         }
@@ -112,10 +112,10 @@ public final class PlanText {
                             INDENT + "the restarts take about " + PlanSummary.duration(seconds) + " together"));
             return;
         }
-        held(ending);
+        writeClosedGate(ending);
     }
 
-    private void held(PlannedEnding ending) {
+    private void writeClosedGate(PlannedEnding ending) {
         if (ending.kind() == PlannedEnding.Kind.DONE) {
             return;
         }

@@ -10,7 +10,7 @@ import dev.ensembled.reconciler.report.ReportedFinding;
 import dev.ensembled.reconciler.rollout.decision.Gate;
 import java.util.Optional;
 
-/** The status for scripts: what {@link StatusText} prints, and the status of the resource. Pure. */
+/** The JSON output of {@code status}: the summary that {@link StatusText} prints, and the resource's status. Pure. */
 public final class StatusJson {
     private static final ObjectMapper JSON = JsonMapper.builder()
             .defaultPropertyInclusion(
@@ -22,7 +22,7 @@ public final class StatusJson {
     /**
      * Returns the status as a tree.
      *
-     * @param command opens the closed gate, if there is such a command
+     * @param command the command that opens the closed gate, if there is one
      */
     public static ObjectNode of(EnsembleResource ensemble, Optional<String> command) {
         Summary summary = Summary.of(ensemble);

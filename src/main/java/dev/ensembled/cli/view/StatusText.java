@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** The lines of {@code status}: what an ensemble does first, the details last. Pure. */
+/** The text output of {@code status}: the ensemble's current activity first, then the details. Pure. */
 public final class StatusText {
     private static final String LINE = "  %-11s %s";
 
@@ -39,21 +39,21 @@ public final class StatusText {
     /**
      * Returns the lines.
      *
-     * @param command opens the closed gate, if there is such a command
+     * @param command the command that opens the closed gate, if there is one
      */
     public static List<String> of(EnsembleResource ensemble, Optional<String> command, Paint paint, Instant now) {
         StatusText text = new StatusText(ensemble, now);
-        text.headline(paint);
-        text.findings(paint);
-        text.gate(command);
-        text.ensemble();
-        text.connection();
-        text.source();
-        text.members();
+        text.addHeadline(paint);
+        text.addFindings(paint);
+        text.addGate(command);
+        text.addEnsemble();
+        text.addConnection();
+        text.addSource();
+        text.addMembers();
         return text.lines;
     }
 
-    private void headline(Paint paint) {
+    private void addHeadline(Paint paint) {
         lines.add(paint.bold(ensemble.id().toString()) + ": "
                 + Colors.of(ensemble, paint).apply(summary.title()));
         add("", summary.withoutRejection(ensemble));
@@ -62,14 +62,14 @@ public final class StatusText {
     }
 
     /** Findings come before the gate, because a finding is often the reason why the gate is closed. */
-    private void findings(Paint paint) {
+    private void addFindings(Paint paint) {
         for (ReportedFinding finding : ReportedFinding.in(ensemble.status())) {
             add("at risk", paint.yellow(finding.line()));
             add("", "see " + finding.docs());
         }
     }
 
-    private void gate(Optional<String> command) {
+    private void addGate(Optional<String> command) {
         summary.gate().ifPresent(gate -> {
             add("waits for", waitsFor(gate));
             gate.opensWhen().ifPresent(text -> add("opens when", text));
@@ -91,7 +91,7 @@ public final class StatusText {
                 : gate.waitsFor().name().toLowerCase(java.util.Locale.ROOT);
     }
 
-    private void ensemble() {
+    private void addEnsemble() {
         lines.add("");
         int observers = ensemble.observers();
         add(
@@ -114,7 +114,7 @@ public final class StatusText {
         BackupSummary.of(ensemble.status(), now).ifPresent(backup -> add("backup", backup));
     }
 
-    private void connection() {
+    private void addConnection() {
         Optional.ofNullable(ensemble.status().connection())
                 .ifPresent(connection -> connection.strings().forEach((name, text) -> add(name, SafeText.of(text))));
     }
@@ -125,7 +125,7 @@ public final class StatusText {
         return slash < 0 ? "" : " (source " + source.installation().substring(slash + 1) + ")";
     }
 
-    private void source() {
+    private void addSource() {
         SourceStatus source = ensemble.status().source();
         if (source != null) {
             add(
@@ -139,7 +139,7 @@ public final class StatusText {
         }
     }
 
-    private void members() {
+    private void addMembers() {
         if (ensemble.status().members().isEmpty()) {
             return;
         }

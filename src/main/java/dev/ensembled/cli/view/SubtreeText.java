@@ -11,17 +11,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** How a part of a backup compares with an ensemble, as lines. Pure. */
+/** Formats the comparison of a backup's subtree with the live ensemble. Pure. */
 public final class SubtreeText {
-    /** What a person does not need to look at one by one. */
+    /** Findings that are only counted, without listing their paths. */
     private static final Set<Finding> COUNTED = EnumSet.of(Finding.SAME, Finding.ONLY_TODAY);
 
     private SubtreeText() {}
 
     /**
-     * Returns a line for each kind of znodes, with the first few paths below it.
+     * Returns a line for each kind of finding, followed by its first few paths.
      *
-     * @param isPlan whether nothing was written
+     * @param isPlan whether this was a dry run
      */
     public static List<String> of(SubtreeReport report, boolean isPlan) {
         List<String> lines = new ArrayList<>();
@@ -33,7 +33,9 @@ public final class SubtreeText {
         return lines;
     }
 
-    /** Returns the warning for znodes that were deleted since the backup, since their counters are gone with them; empty if there are none. */
+    /**
+     * Returns a warning if znodes were deleted since the backup, because their sequence counters were lost with them.
+     */
     public static Optional<String> warning(SubtreeReport report) {
         boolean wereDeleted = report.counters().count() > 0
                 || Stream.of(Finding.MISSING, Finding.CREATED, Finding.LOW_NUMBERS)

@@ -1,2 +1,2 @@
-/** What an ensemble does and did, and what a plan says, as text and JSON. */
+/** Formats status, history, backups and plans as text and JSON. */
 package dev.ensembled.cli.view;

@@ -7,22 +7,22 @@ import java.io.PrintWriter;
 import java.util.List;
 
 /**
- * Workflow commands of GitHub Actions, which show each violation and note at its line of a pull request. Everything that comes from
- * a file is escaped, so that no file can add a command or a property.
+ * GitHub Actions workflow commands, which annotate a pull request with each error and warning. Everything that comes
+ * from a file is escaped, so that no file can inject a command or a property.
  */
 final class GitHubFormat implements ViolationFormat {
-    /** GitHub shows no more errors of a step at their lines, and its log has the commands without files and lines. */
-    private static final int SHOWN = 10;
+    /** GitHub annotates at most this many errors per step, and its log omits their files and lines. */
+    private static final int MAX_ANNOTATIONS = 10;
 
     @Override
     public void print(ParsedCommit parsed, int files, PrintWriter out) {
         parsed.violations().forEach(violation -> out.println(command("error", violation)));
         ofEnsembles(parsed).forEach(note -> out.println(command("notice", note)));
         List<Violation> violations = parsed.violations();
-        if (violations.size() > SHOWN) {
-            out.println("GitHub shows only " + SHOWN + " errors of a step at their lines. The other "
-                    + (violations.size() - SHOWN) + ":");
-            violations.stream().skip(SHOWN).forEach(each -> out.println(SafeText.of(each.toString())));
+        if (violations.size() > MAX_ANNOTATIONS) {
+            out.println("GitHub shows only " + MAX_ANNOTATIONS + " errors of a step at their lines. The other "
+                    + (violations.size() - MAX_ANNOTATIONS) + ":");
+            violations.stream().skip(MAX_ANNOTATIONS).forEach(each -> out.println(SafeText.of(each.toString())));
         }
         out.println(TextFormat.summary(parsed, files));
     }

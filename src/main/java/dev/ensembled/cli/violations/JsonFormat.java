@@ -9,7 +9,7 @@ import dev.ensembled.reconciler.spec.read.ParsedCommit;
 import dev.ensembled.reconciler.spec.validation.Violation;
 import java.io.PrintWriter;
 
-/** One JSON object with the violations, the notes, and the numbers of files and of valid ensembles. */
+/** One JSON object with the errors, the warnings, and the counts of files and of valid ensembles. */
 final class JsonFormat implements ViolationFormat {
     @Override
     public void print(ParsedCommit parsed, int files, PrintWriter out) {

@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * SARIF 2.1.0, which GitHub code scanning and other tools read. The rule of a violation is the field that it is about,
- * without indexes and at most two levels deep ({@code spec.config}), or {@code file}.
+ * SARIF 2.1.0, which GitHub code scanning and other tools read. The rule id of an error is its field, without indexes
+ * and at most two levels deep ({@code spec.config}), or else {@code file}.
  */
 record SarifFormat(String version) implements ViolationFormat {
     private static final String SCHEMA =
@@ -78,7 +78,7 @@ record SarifFormat(String version) implements ViolationFormat {
                                         : violation.field() + ": " + violation.message()));
         ObjectNode location = result.putArray("locations").addObject().putObject("physicalLocation");
         location.putObject("artifactLocation").put("uri", uri(violation.file()));
-        // GitHub requires an end, which is not known: the first character stands for the value.
+        // GitHub requires an end position. It is unknown, so the region covers only the first character.
         location.putObject("region")
                 .put("startLine", violation.line())
                 .put("startColumn", violation.column())

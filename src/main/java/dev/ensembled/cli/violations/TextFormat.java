@@ -4,7 +4,7 @@ import dev.ensembled.reconciler.spec.model.SafeText;
 import dev.ensembled.reconciler.spec.read.ParsedCommit;
 import java.io.PrintWriter;
 
-/** One line for each violation, in the form that editors turn into links, and a summary. */
+/** One line for each validation error, in the format that editors turn into links, followed by a summary. */
 final class TextFormat implements ViolationFormat {
     @Override
     public void print(ParsedCommit parsed, int files, PrintWriter out) {

@@ -5,15 +5,15 @@ import dev.ensembled.reconciler.spec.validation.Violation;
 import java.io.PrintWriter;
 import java.util.List;
 
-/** A format of the violations in a set of files. Implementations are stateless. */
+/** An output format for validation results. Implementations are stateless. */
 public interface ViolationFormat {
-    /** Prints all violations and notes. */
+    /** Prints all errors and warnings. */
     void print(ParsedCommit parsed, int files, PrintWriter out);
 
     /**
      * Returns the format with this name.
      *
-     * @param version of ensembled, which SARIF names
+     * @param version the version of ensembled, which SARIF output includes
      */
     static ViolationFormat of(Name name, String version) {
         return switch (name) {
@@ -24,14 +24,14 @@ public interface ViolationFormat {
         };
     }
 
-    /** The notes that are worth a line in a report: not those of documents of other kinds, of which there may be many. */
+    /** The warnings worth reporting. Excludes those about ignored documents of other kinds, which may be numerous. */
     default List<Violation> ofEnsembles(ParsedCommit parsed) {
         return parsed.notes().stream()
                 .filter(note -> !note.message().startsWith("ignored: "))
                 .toList();
     }
 
-    /** The names of the formats, as they are written on the command line. */
+    /** The output formats, named as on the command line. */
     enum Name {
         text,
         json,

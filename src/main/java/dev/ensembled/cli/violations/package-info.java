@@ -1,2 +1,2 @@
-/** The formats in which {@code validate} prints violations: for people, scripts, and CI systems. */
+/** The output formats of {@code validate}: for terminals, scripts and CI systems. */
 package dev.ensembled.cli.violations;

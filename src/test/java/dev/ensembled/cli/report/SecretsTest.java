@@ -86,7 +86,7 @@ class SecretsTest {
                 .contains("load test", "snapCount=1000", "kafka-tls", "LOGIN", "streaming", "kafka-key")
                 .contains("https://git.example.com/config.git");
         // A server logs its variables
-        assertThat(secrets.withoutRemoved("started with s33d-1234")).isEqualTo("started with " + Secrets.MASK);
+        assertThat(secrets.redactLearned("started with s33d-1234")).isEqualTo("started with " + Secrets.MASK);
     }
 
     @Test

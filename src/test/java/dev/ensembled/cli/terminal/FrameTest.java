@@ -81,20 +81,21 @@ class FrameTest {
                 Scene.of(3).member(1).refusing(Disk.BLANK).member(2).starting().scene();
         Decision down = new Decision.Wait(Gate.MEMBER_DOWN, "member 1 is down", Optional.empty());
 
-        assertThat(start.isOf(ID, result(starting, down))).isTrue();
+        assertThat(start.isStarting(ID, result(starting, down))).isTrue();
         assertThat(frame(start, starting, down))
                 .contains("  streaming/kafka  starting 3 servers")
                 .noneMatch(line -> line.contains("not started") || line.contains("down"));
-        assertThat(start.isOf(ID, result(Scene.of(3).member(1).crashed().scene(), down)))
+        assertThat(start.isStarting(ID, result(Scene.of(3).member(1).crashed().scene(), down)))
                 .isFalse();
-        assertThat(start.isOf(ID, result(starting, new Decision.Stalled(Gate.MEMBER_CRASHING, "it crashes"))))
+        assertThat(start.isStarting(ID, result(starting, new Decision.Stalled(Gate.MEMBER_CRASHING, "it crashes"))))
                 .isFalse();
 
         // Once it has served, each failure is one
-        assertThat(start.isOf(ID, result(Scene.of(3), new Decision.Done()))).isFalse();
-        assertThat(start.isOf(ID, result(starting, down))).isFalse();
+        assertThat(start.isStarting(ID, result(Scene.of(3), new Decision.Done())))
+                .isFalse();
+        assertThat(start.isStarting(ID, result(starting, down))).isFalse();
         start.retain(List.of());
-        assertThat(start.isOf(ID, result(starting, down))).isTrue();
+        assertThat(start.isStarting(ID, result(starting, down))).isTrue();
     }
 
     private static List<String> frame(FirstStart start, Scene scene, Decision decision) {
