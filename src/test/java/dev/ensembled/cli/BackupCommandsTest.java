@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Commands about backups, on the state directory of a local daemon. The test writes what the daemon would report. */
+/** Tests the backup commands on a local state directory. The test writes the status in place of the daemon. */
 class BackupCommandsTest {
     private static final EnsembleId ID = new EnsembleId("streaming", "kafka");
     private static final SourceStatus SOURCE = new SourceStatus("4fc6ba8abd", "kafka.yaml", "Synced", null);
@@ -106,7 +106,7 @@ class BackupCommandsTest {
     }
 
     @Test
-    void backupWaitsUntilItIsMade() {
+    void backupWaitsUntilItIsComplete() {
         report(new BackupStatus(List.of(OLD), null, null, "an earlier one"), Optional.empty());
 
         CommandRun run = backup(known -> new BackupStatus(List.of(OLD, NEW), null, null, known.handledRequest()));
@@ -307,7 +307,7 @@ class BackupCommandsTest {
     }
 
     @Test
-    void optionsThatExcludeEachOtherAreInvalidArguments() {
+    void conflictingOptionsAreInvalidArguments() {
         CommandRun run = run("backups", "--context", "production");
 
         assertThat(run.code()).isEqualTo(2);
@@ -321,7 +321,7 @@ class BackupCommandsTest {
     }
 
     @Test
-    void nobodyHasToDecideWhileABackupIsMadeOrRestored() {
+    void noActionIsRequiredDuringABackupOrRestore() {
         report(BackupStatus.NONE, Optional.of(Gate.RESTORE));
         assertThat(run("status").out()).startsWith("streaming/kafka: Waiting: restore\n");
         report(BackupStatus.NONE, Optional.of(Gate.BACKUP));

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands on a real cluster, in which no daemon serves their namespace. */
+/** Tests the commands on a real cluster, in a namespace that no daemon manages. */
 @Tag("api-server")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ClusterCommandsIT {
@@ -53,7 +53,7 @@ class ClusterCommandsIT {
     private final String namespace = "it-" + UUID.randomUUID().toString().substring(0, 8);
 
     @BeforeAll
-    void enter() throws IOException {
+    void setUp() throws IOException {
         try (InputStream definition = Files.newInputStream(Path.of("../k8s/base/crd.yaml"))) {
             client.load(definition)
                     .items()
@@ -77,7 +77,7 @@ class ClusterCommandsIT {
     }
 
     @AfterAll
-    void leave() {
+    void tearDown() {
         client.namespaces().withName(namespace).delete();
         client.close();
     }
@@ -117,7 +117,7 @@ class ClusterCommandsIT {
     }
 
     @Test
-    void requestsAreAnnotationsThatTheApiServerKnowsTheAuthorOf() {
+    void requestsAreAnnotationsAttributedToTheirAuthor() {
         assertThat(CommandRun.of("approve", "kafka", "-n", namespace, "--members", "2")
                         .out())
                 .isEqualTo("approved: restarts of member 2 of " + namespace + "/kafka, for generation 1\n");
@@ -166,7 +166,7 @@ class ClusterCommandsIT {
                         "ensembled.dev/restore", value -> assertThat(value).startsWith("2026-11-27T03:00:00Z,20"));
     }
 
-    /** A server as a stranger might run it, with secrets wherever people put them; each has the text "s33d". */
+    /** A server with secrets in all the usual places. Each secret contains "s33d". */
     private static final String WITH_SECRETS =
             """
             apiVersion: v1

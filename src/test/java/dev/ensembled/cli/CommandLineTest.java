@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What all commands have in common. */
+/** Tests the behavior that all commands share. */
 class CommandLineTest {
     static Stream<String> commands() {
         return Ensembled.commandLine().getSubcommands().entrySet().stream()
@@ -28,7 +28,7 @@ class CommandLineTest {
         assertThat(run.out()).containsPattern("Examples?:\n[^$]*ensembled " + command);
     }
 
-    /** The list of commands shows only the first line of each. */
+    /** The command list shows only the first line of each description. */
     @ParameterizedTest
     @MethodSource("commands")
     void eachCommandIsListedWithAWholeSentence(String command) {
@@ -41,7 +41,7 @@ class CommandLineTest {
     }
 
     @Test
-    void unknownCommandsAndOptionsSuggest() {
+    void unknownCommandsAndOptionsGetSuggestions() {
         assertThat(CommandRun.of("statsu").code()).isEqualTo(2);
         assertThat(CommandRun.of("statsu").err()).contains("Did you mean: ensembled status");
         assertThat(CommandRun.of("approve", "kafka", "--leadr").err()).contains("--leader");

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
-/** A command as a person runs it: its exit code, and what it prints. */
+/** The result of running a CLI command: its exit code and its output. */
 public record CommandRun(int code, String out, String err) {
     public static CommandRun of(Object... arguments) {
         StringWriter out = new StringWriter();
@@ -29,7 +29,7 @@ public record CommandRun(int code, String out, String err) {
         return new CommandRun(code, out.toString(), err.toString());
     }
 
-    /** The texts in an archive, by their names without the directory that all of them have. */
+    /** The files in an archive, by name without the common root directory. */
     public static Map<String, String> archive(Path archive) throws IOException {
         Map<String, String> files = new TreeMap<>();
         try (InputStream in = Files.newInputStream(archive);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Completion in shells and in kubectl. */
+/** Tests completion in shells and in kubectl. */
 @Tag("integration")
 class CompletionTest {
     private static final String LIST =
@@ -37,14 +37,14 @@ class CompletionTest {
     @TempDir
     Path dir;
 
-    /** More than a person waits for, because a loaded machine answers slowly. */
+    /** Raises the completion timeout, because a busy machine responds slowly. */
     @BeforeEach
-    void waitLonger() {
+    void raiseTimeout() {
         System.setProperty("ensembled.completion.seconds", "60");
     }
 
     @AfterAll
-    static void waitAsUsual() {
+    static void resetTimeout() {
         System.clearProperty("ensembled.completion.seconds");
     }
 
@@ -114,7 +114,7 @@ class CompletionTest {
         assertThat(bash("approve", "kafka", "--lea")).containsExactly("--leader");
     }
 
-    /** The only call that starts the program: bash asks it for names. */
+    /** The only case that starts the program, because bash calls it for the names. */
     @Test
     void bashCompletesNamesOfTheStateDirectory() throws Exception {
         accept("kafka", "karapace", "solr");
@@ -179,7 +179,7 @@ class CompletionTest {
     }
 
     @Test
-    void otherShellsAreRefused() {
+    void otherShellsAreRejected() {
         assertThat(CommandRun.of("completion", "fish").code()).isEqualTo(2);
     }
 }

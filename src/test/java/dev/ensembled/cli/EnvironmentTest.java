@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands and their environment variables. No locale is set, as in cron and in many containers. */
+/** Tests commands with their environment variables. No locale is set, as in cron and in many containers. */
 @Tag("integration")
 class EnvironmentTest {
     @TempDir
@@ -30,7 +30,7 @@ class EnvironmentTest {
     }
 
     @Test
-    void textIsPrintedInUtf8AndTheDefaultNamespaceIsThatOfTheDaemon() throws Exception {
+    void outputIsUtf8AndTheDefaultNamespaceMatchesTheDaemons() throws Exception {
         Path file = Files.writeString(
                 dir.resolve("zk.yaml"),
                 """
@@ -58,9 +58,9 @@ class EnvironmentTest {
         assertThat(output).contains("example.org/contact: Datenbankteam Zürich 東京", "namespace: zookeeper");
     }
 
-    /** Java reads names of files by the encoding of the locale, which only the launcher can set. */
+    /** Java decodes file names with the locale's encoding, which only the launcher can set. */
     @Test
-    void launcherSetsALocaleForNamesOfFiles() throws Exception {
+    void launcherSetsALocaleForFileNames() throws Exception {
         Path root = Path.of("").toAbsolutePath();
         while (!Files.exists(root.resolve("src/main/package"))) {
             root = root.getParent();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The launcher of the source tree in several terminals at once, with scripts in the place of Maven and Java. */
+/** Tests the source tree's launcher in several terminals at once, with scripts standing in for Maven and Java. */
 @Timeout(120)
 @Tag("integration")
 class LauncherTest {
@@ -35,7 +35,10 @@ class LauncherTest {
             touch target/quarkus-app/quarkus-run.jar
             """;
 
-    /** The daemon runs until its input ends, and a class archive is not finished while the file "slow-archive" exists. */
+    /**
+     * The fake daemon runs until its input is closed. Creating a class archive blocks while the file "slow-archive"
+     * exists.
+     */
     private static final String JAVA =
             """
             #!/bin/sh
@@ -68,7 +71,7 @@ class LauncherTest {
     }
 
     @AfterEach
-    void end() {
+    void tearDown() {
         for (Process terminal : terminals) {
             terminal.descendants().forEach(ProcessHandle::destroyForcibly);
             terminal.destroyForcibly();

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Commands on the state directory of a local daemon. */
+/** Tests the commands on the state directory of a local daemon. */
 @Tag("integration")
 class LocalCommandsTest {
     private static final EnsembleId ID = new EnsembleId("streaming", "kafka");
@@ -197,7 +197,7 @@ class LocalCommandsTest {
     }
 
     @Test
-    void statusSaysWhatHoldsTheEnsembleAndWhatOpensIt() {
+    void statusShowsTheClosedGateAndHowToOpenIt() {
         report("False", "False", Gate.BUDGET, "blocked by budget kafka-budget");
 
         CommandRun run = run("status", "kafka");
@@ -269,7 +269,7 @@ class LocalCommandsTest {
     }
 
     @Test
-    void statusForScriptsHasTheGateAndTheCommandThatOpensIt() throws IOException {
+    void jsonStatusHasTheGateAndTheCommandThatOpensIt() throws IOException {
         report("False", "False", Gate.APPROVAL, "the restart of member 2 (leader) waits for approval");
 
         JsonNode status =
@@ -283,7 +283,7 @@ class LocalCommandsTest {
     }
 
     @Test
-    void waitEndsWithTheCodeOfTheState() {
+    void waitExitsWithTheCodeForTheState() {
         report("True", "False", null, "all is well");
         assertThat(run("status", "kafka", "--wait").code()).isZero();
 
@@ -316,7 +316,7 @@ class LocalCommandsTest {
     }
 
     @Test
-    void approvalIsForThisGenerationAndOnlyIfOneIsWaitedFor() {
+    void approvalAppliesToThisGenerationAndOnlyIfPending() {
         report("False", "False", Gate.BUDGET, "blocked");
         CommandRun refused = run("approve", "kafka");
         assertThat(refused.code()).isEqualTo(1);
@@ -366,7 +366,7 @@ class LocalCommandsTest {
     }
 
     @Test
-    void pauseHoldsUntilResumeAndNamesThePersonAndTheReason() {
+    void pauseLastsUntilResumeAndRecordsUserAndReason() {
         CommandRun paused = run("pause", "kafka", "--reason", "load\u001b test");
 
         assertThat(paused.out()).contains("to resume: ensembled resume kafka -n streaming --local --dir " + dir);
@@ -395,7 +395,7 @@ class LocalCommandsTest {
     }
 
     @Test
-    void requestsEndWithTheirEnsemble() {
+    void requestsAreRemovedWithTheirEnsemble() {
         run("pause", "kafka");
         store.remove(ID, source("Synced", null));
         accept();
@@ -427,7 +427,7 @@ class LocalCommandsTest {
                 "{\"id\": {\"namespace\": \"streaming\", \"name\": \"kafka\"}}",
                 "{\"id\": {\"namespace\": \"streaming\", \"name\": \"kafka\"}, \"spec\": {\"version\": 3}}"
             })
-    void damagedFileIsNamedWithWhatToDo(String content) throws IOException {
+    void damagedFileIsReportedWithARemedy(String content) throws IOException {
         Path file = Files.writeString(dir.resolve("store/streaming.kafka.json"), content);
 
         CommandRun damaged = run("get");
@@ -438,7 +438,7 @@ class LocalCommandsTest {
     }
 
     @Test
-    void statusOfAnotherVersionIsNamed() throws IOException {
+    void statusFromADifferentVersionIsReported() throws IOException {
         Files.writeString(
                 dir.resolve("store/streaming.kafka.json"),
                 """
@@ -452,7 +452,7 @@ class LocalCommandsTest {
     }
 
     @Test
-    void damagedHistoryIsNamedAndLeftToTheDaemon() throws IOException {
+    void damagedHistoryIsReportedAndLeftToTheDaemon() throws IOException {
         Path file = Files.writeString(dir.resolve("store/streaming.kafka.history"), "{");
 
         CommandRun run = run("history", "kafka");

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The archive of a state directory whose daemon does not run. Each secret has the text "s33d". */
+/** Tests the report for a state directory whose daemon is not running. Each secret contains "s33d". */
 class ReportCommandTest {
     @TempDir
     Path dir;
@@ -23,7 +23,7 @@ class ReportCommandTest {
     }
 
     @Test
-    void theArchiveHasWhatIsThereWithoutSecretsAndSaysWhatIsMissing() throws Exception {
+    void archiveOmitsSecretsAndListsWhatIsMissing() throws Exception {
         file(
                 "store/streaming.kafka.json",
                 """
@@ -82,7 +82,7 @@ class ReportCommandTest {
     }
 
     @Test
-    void ensemblesThatDoNotExistLeaveTheRest() throws Exception {
+    void reportIsWrittenEvenWithoutEnsembles() throws Exception {
         Files.createDirectories(dir.resolve("store"));
         Path archive = dir.resolve("report.zip");
 
@@ -96,7 +96,7 @@ class ReportCommandTest {
                         "not-read.txt", missing -> assertThat(missing).contains("no ensemble solr"));
         assertThat(CommandRun.of("report", "--dir", dir, "--file", dir.resolve("all.zip"))
                         .out())
-                // Other tests of this process may have left a secret that is a word.
+                // Other tests in this JVM may have registered an ordinary word as a secret.
                 .contains(Redaction.text("ensembles: no ensembles found"));
     }
 }

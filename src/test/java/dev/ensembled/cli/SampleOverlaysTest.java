@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The recipe for Kustomize in a copy of the sample, with the real kubectl. */
+/** Tests the Kustomize workflow on a copy of the sample, with the real kubectl. */
 @Tag("integration")
 class SampleOverlaysTest {
     private static final String RENDER = ".kustomize/render";
@@ -52,7 +52,7 @@ class SampleOverlaysTest {
         Files.writeString(file, Files.readString(file).replace(from, to));
     }
 
-    /** What a daemon that follows the whole repository reads. */
+    /** The specs that a daemon would read from the whole repository. */
     private Map<String, EnsembleSpec> specs() throws IOException {
         CommandRun validation = CommandRun.of("validate", clone);
         assertThat(validation.code()).as(validation.toString()).isZero();
@@ -103,7 +103,7 @@ class SampleOverlaysTest {
     }
 
     @Test
-    void removedOverlayTakesOnlyARenderedFileAlong() throws Exception {
+    void removingAnOverlayDeletesOnlyItsRenderedFile() throws Exception {
         succeeds("rm -r .kustomize/overlays/production && " + RENDER + " && rm -r .kustomize/overlays/dev");
         assertThat(shell(CHECK).code()).isEqualTo(1);
 

@@ -154,7 +154,7 @@ class ValidateCommandTest {
     }
 
     @Test
-    void commitThatTheDaemonRefusesAsAWholeIsAViolation() throws IOException {
+    void commitThatTheDaemonWouldRejectIsAViolation() throws IOException {
         write("zk.yaml", VALID.replace("NAME", "zk"));
         for (int file = 0; file < CommitSize.MAX_FILES; file++) {
             Files.createFile(directory.resolve(file + ".yaml"));
@@ -176,7 +176,7 @@ class ValidateCommandTest {
     }
 
     @Test
-    void installationPolicyIsReadAsByTheDaemon() throws IOException {
+    void policyOptionsMatchTheDaemons() throws IOException {
         String pod =
                 "podTemplate: {spec: {serviceAccountName: zk, hostIPC: true, volumes: [{name: x, secret: {secretName: s}}]}}";
         write(

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The formats of {@code validate} that CI systems read. */
+/** Tests the output formats of {@code validate} for CI systems. */
 class ViolationFormatsTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String INVALID =

@@ -28,7 +28,7 @@ class CopiedDirectoryTest {
     Path dir;
 
     @AfterEach
-    void endEveryServer() {
+    void stopAllServers() {
         ProcessRecord.runningBelow(dir).forEach(ProcessHandle::destroyForcibly);
     }
 
@@ -50,7 +50,7 @@ class CopiedDirectoryTest {
                     .withMessageContaining("the servers of " + original + " are running");
             assertThatIllegalStateException().isThrownBy(() -> LocalPlatform.requireFree(copy));
 
-            // The same directory by another path is no copy: its next daemon takes the server over
+            // A different path to the same directory is not a copy, so the next daemon adopts the server
             ensemble.platform().close();
             try (LocalEnsemble next = new LocalEnsemble(Files.createSymbolicLink(dir.resolve("link"), original))) {
                 assertThat(next.platform().pids(ID)).isEqualTo(pids);

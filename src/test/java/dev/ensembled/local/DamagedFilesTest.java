@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Files of the state directory that a full disk or a power failure has damaged, while a real server runs. */
+/** Tests state files that a full disk or a power failure has damaged, while a real server runs. */
 @Tag("integration")
 class DamagedFilesTest {
     private static final Desired DESIRED = desired(1, 0, Map.of());
@@ -51,14 +51,14 @@ class DamagedFilesTest {
     }
 
     @AfterAll
-    static void endEveryServer() throws IOException {
+    static void stopAllServers() throws IOException {
         ensemble.close();
         assertThat(ProcessRecord.runningBelow(dir.resolve("servers"))).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "null", "{}", "[]", "{\"target\": {", "{\"target\": {}}"})
-    void truncatedOrEmptyFileIsNamedAndLeftUnchanged(String content) throws Exception {
+    void truncatedOrEmptyFileIsReportedAndLeftUnchanged(String content) throws Exception {
         Path file = dir.resolve("damaged.json");
         Files.writeString(file, content);
 
@@ -72,7 +72,7 @@ class DamagedFilesTest {
     @Test
     void truncatedTargetStopsNoServerAndIsFixedByItsRemoval() throws Exception {
         Path file = dir.resolve("servers/streaming/kafka/applied.json");
-        damageWhileAway(file, "{\"target\": ");
+        damageWhileDaemonIsDown(file, "{\"target\": ");
 
         assertThatThrownBy(() -> ensemble.observe(DESIRED))
                 .isInstanceOf(RetryLaterException.class)
@@ -87,9 +87,9 @@ class DamagedFilesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"servers/streaming/kafka/1/process.json", "ports.json"})
-    void truncatedOrLostRecordHidesNoServer(String name) throws Exception {
+    void serverIsFoundDespiteATruncatedOrLostRecord(String name) throws Exception {
         for (String content : List.of("{\"uid", "{}", "lost")) {
-            damageWhileAway(dir.resolve(name), content);
+            damageWhileDaemonIsDown(dir.resolve(name), content);
 
             assertThat(ensemble.platform().pids(ID)).as(content).isEqualTo(pids);
             assertThat(ensemble.observe(DESIRED).connectString()).isEqualTo(before.connectString());
@@ -98,7 +98,7 @@ class DamagedFilesTest {
     }
 
     /** Damages a file while the servers run without a daemon. */
-    private static void damageWhileAway(Path file, String content) throws IOException {
+    private static void damageWhileDaemonIsDown(Path file, String content) throws IOException {
         ensemble.platform().close();
         if (content.equals("lost")) {
             Files.delete(file);

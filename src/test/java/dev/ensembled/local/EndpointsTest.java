@@ -36,7 +36,7 @@ class EndpointsTest {
     }
 
     @Test
-    void theFileIsWrittenOnlyWhenSomethingChangesAlsoByTheNextDaemon() throws Exception {
+    void fileIsWrittenOnlyOnChangeEvenAfterARestart() throws Exception {
         new Endpoints(dir).write(content("leader"));
         Object before = inode();
         Endpoints next = new Endpoints(dir);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A daemon that is killed in its first seconds leaves no server that the next daemon does not find. */
+/** Tests that the next daemon finds every server of a daemon that was killed in its first seconds. */
 @Tag("long")
 @Tag("integration")
 class KilledDaemonTest {
@@ -22,7 +22,7 @@ class KilledDaemonTest {
     @TempDir
     Path dir;
 
-    /** The daemon: bootstraps an ensemble of three and maintains it, until it is killed. */
+    /** A minimal daemon that bootstraps and maintains an ensemble of three until it is killed. */
     public static final class Daemon {
         private Daemon() {}
 
@@ -45,7 +45,7 @@ class KilledDaemonTest {
                 assertThat(servers()).isBetween(1L, 3L);
             }
 
-            // A daemon that opens the directory finds every server, since it ends all of them when it is closed
+            // Closing stops every server that the daemon found, so none may be left
             new LocalEnsemble(dir).close();
             assertThat(servers()).isZero();
         } finally {

@@ -15,7 +15,7 @@ import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 
-/** Writes all the time in one session, and records the acknowledged writes. */
+/** A client that writes continuously in one session, and records the acknowledged writes. */
 public final class LoadingClient implements AutoCloseable {
     private static final int SESSION_MILLIS = 20_000;
     private static final String ROOT = "/ledger";
@@ -25,7 +25,7 @@ public final class LoadingClient implements AutoCloseable {
     private final List<String> acknowledged = new ArrayList<>();
     private final Thread writer;
     private final AtomicInteger failed = new AtomicInteger();
-    private volatile boolean ends;
+    private volatile boolean stopping;
 
     private LoadingClient(ZooKeeper client) {
         this.client = client;
@@ -37,7 +37,7 @@ public final class LoadingClient implements AutoCloseable {
         return at(server.toString());
     }
 
-    /** Connects to one of these servers, and to the next one when it ends. */
+    /** Connects to one of these servers, and fails over to the others. */
     static LoadingClient at(String connectString) throws IOException, InterruptedException, KeeperException {
         ZooKeeper client = connect(connectString);
         client.create(ROOT, new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
@@ -62,7 +62,7 @@ public final class LoadingClient implements AutoCloseable {
 
     private void write() {
         try {
-            for (int number = 0; !ends; number++) {
+            for (int number = 0; !stopping; number++) {
                 write("write-%06d".formatted(number));
                 Thread.sleep(20);
             }
@@ -84,7 +84,7 @@ public final class LoadingClient implements AutoCloseable {
         }
     }
 
-    /** The current session; if it is the same as at the start, that one has not expired. */
+    /** The current session id. If it equals the first one, the session has not expired. */
     long session() {
         return client.getSessionId();
     }
@@ -122,7 +122,7 @@ public final class LoadingClient implements AutoCloseable {
     }
 
     private void stop() throws InterruptedException {
-        ends = true;
+        stopping = true;
         writer.join(TimeUnit.SECONDS.toMillis(30));
         if (writer.isAlive()) {
             throw new AssertionError("the writer does not end");
@@ -131,7 +131,7 @@ public final class LoadingClient implements AutoCloseable {
 
     @Override
     public void close() {
-        ends = true;
+        stopping = true;
         writer.interrupt();
         try {
             client.close(1_000);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backups of real servers, by the cycles of the daemon. */
+/** Tests backups of real servers, driven by the daemon's cycles. */
 @Timeout(180)
 @Tag("integration")
 class LocalBackupTest {
@@ -53,7 +53,7 @@ class LocalBackupTest {
     }
 
     @AfterEach
-    void endEveryServer() throws IOException {
+    void stopAllServers() throws IOException {
         if (session != null) {
             session.close();
         }
@@ -61,8 +61,8 @@ class LocalBackupTest {
     }
 
     @Test
-    void lostEnsembleComesBackWhenAPersonAsks() throws Exception {
-        // Given an ensemble with a write, of which a backup is made when a person asks
+    void lostEnsembleIsRestoredOnRequest() throws Exception {
+        // Given an ensemble with a write, and a backup that the user requested
         ensemble.settle(Desired.of(ID, SPEC, 1));
         ensemble.drive(result -> result.status().backup().newest().isPresent());
         int written;
@@ -91,7 +91,7 @@ class LocalBackupTest {
                 result.decision().closedGate().filter(Gate.DATA_LOST::equals).isPresent());
         ask(Requests.RESTORE, newest.time());
 
-        // Then all of them have the data of the backup, and none of its sessions
+        // Then all members have the data of the backup, but none of its sessions
         ensemble.drive(result -> result.decision() instanceof Decision.Done
                 && result.status().memory().handledRestore() != null);
         for (int member = 1; member <= 3; member++) {

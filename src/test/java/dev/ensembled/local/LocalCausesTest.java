@@ -34,7 +34,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Real servers whose log has the cause of their failure: the status names it, and its remedy heals without a loss. */
+/**
+ * Tests real servers whose log shows why they fail. The status must name the cause, and the remedy must fix it without
+ * data loss.
+ */
 @Tag("long")
 @Timeout(400)
 @Tag("integration")
@@ -55,14 +58,14 @@ class LocalCausesTest {
     }
 
     @AfterEach
-    void endEveryServer() throws Exception {
+    void stopAllServers() throws Exception {
         ensemble.close();
     }
 
     @ParameterizedTest(name = "servers restarted: {0}")
     @ValueSource(booleans = {false, true})
-    void oversizedTransactionIsHealedByALargerBuffer(boolean restarted) throws Exception {
-        // Given a session whose ephemeral znodes have more than 2 MiB of names
+    void oversizedTransactionIsFixedByALargerBuffer(boolean restarted) throws Exception {
+        // Given a session whose ephemeral znodes have names that total more than 2 MiB
         Observed before = ensemble.settle(desired(3));
         create(before, "/kept", 1);
         ZooKeeper client = LoadingClient.connect(address(before, 1).toString());
@@ -73,7 +76,7 @@ class LocalCausesTest {
                     .toList());
         }
 
-        // When it is closed, by one transaction that the leader writes and no server can read
+        // When the session is closed, in a single transaction that the leader writes but no server can read
         client.close(1_000);
         Result stalled = drive(Result::stalled);
         if (restarted) {
@@ -92,7 +95,7 @@ class LocalCausesTest {
     }
 
     @Test
-    void loweredBufferIsNamedAndARevertHeals() throws Exception {
+    void loweredBufferIsReportedAndFixedByARevert() throws Exception {
         Observed before = ensemble.settle(desired(3, RAISED));
         create(before, "/large", 4_000_000);
 
@@ -109,7 +112,7 @@ class LocalCausesTest {
     }
 
     @Test
-    void onlyServerSetsALogOfZerosAside() throws Exception {
+    void singleServerMovesAZeroFilledLogAside() throws Exception {
         create(ensemble.settle(desired(1)), "/kept", 1);
 
         cutPower(1);
@@ -121,7 +124,7 @@ class LocalCausesTest {
     }
 
     @Test
-    void logOfZerosOnAMajorityIsHealedByTheCommandInTheReason() throws Exception {
+    void zeroFilledLogOnAMajorityIsFixedByTheSuggestedCommand() throws Exception {
         create(ensemble.settle(desired(3)), "/kept", 1);
 
         cutPower(1, 2);
@@ -131,13 +134,13 @@ class LocalCausesTest {
         assertThat(server(1).resolve("datalog/version-2/log.100001000")).exists();
         ensemble.await(desired(3), observed -> member(observed, 3).answers());
         runCommandIn(stalled);
-        // The other one joins again by itself, since there is a quorum without it
+        // The other server rejoins on its own, since there is a quorum without it
         assertEveryServerHas(settle(desired(3)), "/kept", 1);
         assertThat(reported).noneMatch(report -> report.contains("data-lost") || report.contains("backup"));
     }
 
     @Test
-    void followerWithAHigherEpochIsHealedByTheCommandInTheReason() throws Exception {
+    void followerWithAHigherEpochIsFixedByTheSuggestedCommand() throws Exception {
         Observed before = ensemble.settle(desired(3));
         create(before, "/kept", 1);
         int follower = before.members().stream()
@@ -166,7 +169,7 @@ class LocalCausesTest {
     }
 
     @Test
-    void healthyRollRaisesNoSuspicion() throws Exception {
+    void healthyRollingRestartReportsNoCause() throws Exception {
         ensemble.settle(desired(3));
 
         settle(desired(3, RAISED));
@@ -216,7 +219,7 @@ class LocalCausesTest {
         return result.decision().closedGate().map(Object::toString).orElse("");
     }
 
-    /** Ends all servers, and leaves these with a new log whose blocks were allocated and never written. */
+    /** Kills all servers, and gives the listed ones a new log whose blocks were allocated but never written. */
     private void cutPower(int... ids) throws IOException {
         ensemble.platform().endAll();
         ensemble.platform().close();

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Chroots on a real server, as a client sees them at the address that the status gives. */
+/** Tests chroots on a real server, through a client that uses the address from the status. */
 @Timeout(300)
 @Tag("integration")
 class LocalChrootsTest {
@@ -55,7 +55,7 @@ class LocalChrootsTest {
     }
 
     @AfterEach
-    void end() throws Exception {
+    void tearDown() throws Exception {
         client.close();
         ensemble.close();
     }

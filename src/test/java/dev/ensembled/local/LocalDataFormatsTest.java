@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A real server with the settings that change the format of snapshots or transaction logs. */
+/** Tests a real server with settings that change the format of snapshots or transaction logs. */
 @Timeout(300)
 @Tag("integration")
 class LocalDataFormatsTest {
@@ -56,7 +56,7 @@ class LocalDataFormatsTest {
     }
 
     @AfterEach
-    void endEveryServer() throws IOException {
+    void stopAllServers() throws IOException {
         ensemble.close();
     }
 
@@ -83,7 +83,10 @@ class LocalDataFormatsTest {
         }
     }
 
-    /** A backup's own log is nearly empty, so only a recovery shows that the transactions of these settings are read. */
+    /**
+     * A backup's own log is nearly empty, so only a recovery from a survivor proves that transactions in these formats
+     * can be read.
+     */
     @Tag("long")
     @Test
     void survivorIsReadWithTheSettingsOfItsLog() throws Exception {
@@ -121,11 +124,13 @@ class LocalDataFormatsTest {
         assertThat(dir.resolve("servers/streaming/kafka/1/data/aside")).doesNotExist();
     }
 
-    /** The server takes checksum or digest bytes for a length, so the gate is either data-lost or member-max-buffer. */
+    /**
+     * The server misreads checksum or digest bytes as a length, so the gate is either data-lost or member-max-buffer.
+     */
     @Tag("long")
     @ParameterizedTest
     @CsvSource({"'', digest.enabled=false", "digest.enabled=false, ''"})
-    void serverThatCannotReadItsSnapshotsComesBackByTheAdvice(String before, String after) throws Exception {
+    void serverThatCannotReadItsSnapshotsRecoversByFollowingTheAdvice(String before, String after) throws Exception {
         write(ensemble.settle(desired(before)));
 
         ensemble.accept(desired(after).spec());
@@ -165,7 +170,7 @@ class LocalDataFormatsTest {
                         + " to find valid snapshots in ./data/version-2");
     }
 
-    /** @param settings lines of zoo.cfg and JVM options, separated by spaces */
+    /** Builds the desired state from zoo.cfg lines and JVM options, separated by spaces. */
     private static Desired desired(String settings) {
         Map<String, String> config = new HashMap<>();
         List<String> options = new ArrayList<>();

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The data of real servers, copied while clients write, and put back. */
+/** Tests copying the data of real servers while clients write, and restoring it. */
 @Timeout(180)
 @Tag("integration")
 class LocalDataTest {
@@ -42,12 +42,12 @@ class LocalDataTest {
     }
 
     @AfterEach
-    void endEveryServer() throws IOException {
+    void stopAllServers() throws IOException {
         ensemble.close();
     }
 
     @Test
-    void dataIsCopiedUnderLoadAndPutBack() throws Exception {
+    void dataIsCopiedUnderLoadAndRestored() throws Exception {
         // Given three servers, with a TTL znode, and clients that write
         Desired three = desired(3, 0, Map.of("extendedTypesEnabled", "true"));
         Observed before = ensemble.settle(three);
@@ -67,7 +67,7 @@ class LocalDataTest {
                 assertThat(copy.result().znodes()).isGreaterThan(2L * acknowledged);
                 client.stop();
 
-                // When it replaces the data of all members, also if that is done twice
+                // When the copy replaces the data of all members, even twice
                 assertThat(ensemble.platform().act(three, new EnsembleStep.ScaleDown(after.replicas(), 0, List.of())))
                         .isInstanceOf(Outcome.Applied.class);
                 data.fill(three, committed.ids(), committed, 2000, copy);
@@ -75,7 +75,7 @@ class LocalDataTest {
                 assertThat(ensemble.apply(three)).isInstanceOf(Outcome.Applied.class);
                 Observed restored = ensemble.await(three, LocalEnsemble::allServe);
 
-                // Then each write is there that was acknowledged before, and no transaction is halved
+                // Then every write that was acknowledged before the copy is present, and no transaction is partial
                 assertThat(membership(restored).voters()).isEqualTo(committed.voters());
                 for (int member = 1; member <= 3; member++) {
                     assertThat(PairingClient.pairsAt(address(restored, member).toString()))
@@ -84,7 +84,7 @@ class LocalDataTest {
                             .isDirectoryNotContaining("glob:**/snapshot.*.gz");
                 }
 
-                // And what is not the proven snapshot is not taken for it
+                // And a file that differs from the verified snapshot is rejected
                 Path proven = dir.resolve("servers/streaming/kafka/backup/data/backup/snapshot." + copy.zxid() + ".gz");
                 Files.write(proven, new byte[(int) copy.bytes()]);
                 try (InputStream damaged = copy.open()) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Elections among real servers, none of which is restarted. */
+/** Tests elections among real servers, without restarting any of them. */
 @Tag("long")
 @Tag("integration")
 @Timeout(300)
@@ -42,7 +42,7 @@ class LocalElectionTest {
             1);
 
     @Test
-    void ensembleIsReadyOnlyAfterAWriteUnderItsPresentLeader(@TempDir Path dir) throws Exception {
+    void ensembleIsReadyOnlyAfterAWriteUnderItsCurrentLeader(@TempDir Path dir) throws Exception {
         try (LocalEnsemble ensemble = new LocalEnsemble(dir)) {
             ensemble.settle(DESIRED);
             Result before = ensemble.drive(result -> result.decision().isDone());
@@ -52,14 +52,14 @@ class LocalElectionTest {
             long epoch = elect(ensemble);
             Result after = ensemble.drive(result -> result.decision().isDone());
 
-            // Then the test has written in the new epoch, and no rollout is recorded
+            // Then the sanity test has written in the new epoch, and no rollout is recorded
             asSuperUser(ensemble, client -> {
                 Stat written = client.exists(ZooKeeperSanityTest.znode(ID), false);
                 assertThat(written.getMzxid() >>> 32).isGreaterThanOrEqualTo(epoch);
             });
             assertThat(after.history()).isEqualTo(before.history());
 
-            // When the test cannot write after the next election
+            // When the sanity test cannot write after the next election
             asSuperUser(ensemble, LocalElectionTest::blockTheSanityTest);
             elect(ensemble);
             Result failed = ensemble.drive(result -> result.status().memory().failedSanityTest() != null);
@@ -70,7 +70,8 @@ class LocalElectionTest {
                         && "sanity-test".equals(result.status().rollout().gate());
             });
 
-            // Then it has failed since the first of these elections, and the advice leads to a Ready ensemble
+            // Then the failure dates from the first of these elections, and following the advice makes the ensemble
+            // Ready
             assertThat(stalled.status().rollout().reason())
                     .contains(
                             "increase or delete it",

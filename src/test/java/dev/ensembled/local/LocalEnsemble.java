@@ -39,11 +39,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** An ensemble of real servers for tests, all of which end when it is closed. */
+/** A test ensemble of real servers, which are all stopped when it is closed. */
 public final class LocalEnsemble implements AutoCloseable {
     public static final EnsembleId ID = new EnsembleId("streaming", "kafka");
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
-    /** Observing costs processor time, which the servers need to start. */
+    /** Observing uses CPU time that the starting servers need. */
     private static final long PAUSE_MILLIS = 100;
 
     public final ServerProbe probe = new ServerProbe(Clock.systemUTC());
@@ -142,7 +142,7 @@ public final class LocalEnsemble implements AutoCloseable {
         return observe(desired);
     }
 
-    /** Runs cycles until everything is as wanted, and the sanity test has passed. */
+    /** Runs cycles until the ensemble matches its spec, and the sanity test has passed. */
     public Observed settle(Desired desired) throws InterruptedException {
         accept(desired.spec());
         return drive(result -> result.decision() instanceof Decision.Done).observed();
@@ -173,7 +173,7 @@ public final class LocalEnsemble implements AutoCloseable {
         }
     }
 
-    /** Empty after a temporary failure, for which the cycle may succeed later. */
+    /** Runs one cycle; empty after a transient failure. */
     private Optional<Result> cycle() {
         try {
             return cycle.run(ID);

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Servers that join, leave and change their role while a client writes. */
+/** Tests servers that join, leave and change their role while a client writes. */
 @Timeout(180)
 @Tag("integration")
 class LocalMembershipTest {
@@ -50,12 +50,12 @@ class LocalMembershipTest {
     }
 
     @AfterEach
-    void endEveryServer() throws IOException {
+    void stopAllServers() throws IOException {
         ensemble.close();
     }
 
     @Test
-    void serversJoinAndLeaveAndALostDiskCostsNoWrite() throws Exception {
+    void serversJoinAndLeaveAndALostDiskLosesNoWrite() throws Exception {
         // Given one server, and a client that writes
         Observed first = ensemble.settle(desired(1, 0, Map.of()));
         Map<Integer, Long> pids = ensemble.platform().pids(ID);
@@ -91,7 +91,7 @@ class LocalMembershipTest {
             assertThat(membership(whole).voters()).isEqualTo(Set.of(1, 2, 3));
             assertThat(instance(whole, 3).permit()).contains(StartPermit.JOIN);
 
-            // And when only the first one stays, it has every write
+            // And after scaling down to the first server, it has every write
             Observed one = ensemble.settle(desired(1, 0, Map.of()));
             assertThat(membership(one).ids()).isEqualTo(Set.of(1));
             assertThat(client.writes()).isPositive();
@@ -128,7 +128,7 @@ class LocalMembershipTest {
                     .isDirectory();
             assertThat(client.lostAt(address(fiveAgain, 5))).isEmpty();
 
-            // And when only the first one stays
+            // And when the ensemble is scaled down to the first server
             Observed one = ensemble.settle(desired(1, 0, Map.of()));
             assertThat(membership(one).ids()).isEqualTo(Set.of(1));
             assertThat(ensemble.platform().pids(ID)).isEqualTo(Map.of(1, pids.get(1)));
@@ -140,7 +140,7 @@ class LocalMembershipTest {
 
     @Tag("long")
     @Test
-    void observersComeGoAndChangeTheirRole() throws Exception {
+    void observersJoinLeaveAndChangeTheirRole() throws Exception {
         // Given an ensemble of one, and a client that writes
         Observed before = ensemble.settle(desired(1, 0, Map.of()));
         Map<Integer, Long> pids = ensemble.platform().pids(ID);
@@ -173,7 +173,7 @@ class LocalMembershipTest {
     @Tag("long")
     @Test
     void ensembleRecoversFromItsDataAlone() throws Exception {
-        // Given three servers with writes, of which the spec in Git now wants one
+        // Given three servers with writes, and a spec in Git that now asks for one
         Observed before = ensemble.settle(desired(3, 0, Map.of()));
         try (LoadingClient client = LoadingClient.at(address(before, 1))) {
             Polling.within(Duration.ofMinutes(1)).until(() -> client.writes() >= 50);
@@ -196,7 +196,7 @@ class LocalMembershipTest {
     @Tag("long")
     @Test
     void unreadableDataIsSetAsideWhenTheServerJoinsAgain() throws Exception {
-        // Given three servers, of which one finds its snapshots and logs overwritten, and another the disk of the third
+        // Given three servers, of which one has overwritten snapshots and logs, and another later gets a foreign disk
         Desired three = desired(3, 0, Map.of());
         ensemble.settle(three);
         ensemble.platform().endAll();
@@ -205,14 +205,14 @@ class LocalMembershipTest {
         overwrite(server(2).resolve("datalog/version-2"), "log.");
         ensemble.reopen();
 
-        // Then it reports this, and becomes a member again with the data of the others
+        // Then the server reports the corruption, and rejoins with the data of the others
         Observed observed = ensemble.await(three, now -> instance(now, 2).disk() == Disk.CORRUPT);
         assertThat(instance(observed, 2).message()).contains("ZooKeeper cannot load its data");
         Observed healed = ensemble.settle(three);
         assertThat(membership(healed).voters()).isEqualTo(Set.of(1, 2, 3));
         assertThat(server(2).resolve("data/aside/version-2")).isDirectory();
 
-        // And the same for the data of another server
+        // And the same happens when it finds another server's data
         ensemble.platform().endAll();
         ensemble.platform().close();
         Files.writeString(server(3).resolve("data/myid"), "7\n");
@@ -241,14 +241,14 @@ class LocalMembershipTest {
     @Tag("long")
     @Test
     void ensembleOfThePreviousVersionContinuesWithItsData() throws Exception {
-        // Given an ensemble with a write, and beside its data only the files of the previous version
+        // Given an ensemble with a write, whose directory has only the files of the previous version
         Desired one = desired(1, 0, Map.of());
         Observed before = ensemble.settle(one);
         try (LoadingClient client = LoadingClient.at(address(before, 1))) {
             ensemble.await(one, observed -> client.writes() > 20);
             ensemble.platform().endAll();
             ensemble.platform().close();
-            asTheVersionBefore();
+            convertToPreviousVersion();
 
             // When this version opens the directory, the server starts by itself
             ensemble.reopen();
@@ -264,7 +264,7 @@ class LocalMembershipTest {
         }
     }
 
-    private void asTheVersionBefore() throws IOException {
+    private void convertToPreviousVersion() throws IOException {
         Path applied = dir.resolve("servers/streaming/kafka/applied.json");
         ObjectNode content = (ObjectNode) JsonFile.JSON.readTree(Files.readAllBytes(applied));
         content.remove("places");

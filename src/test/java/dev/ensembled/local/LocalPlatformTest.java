@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The local platform with real servers. Most tests share one running server, and leave it running. */
+/** Tests the local platform with real servers. Most tests share one running server, and leave it running. */
 @Timeout(180)
 @Tag("integration")
 class LocalPlatformTest {
@@ -54,10 +54,10 @@ class LocalPlatformTest {
 
     private static LocalEnsemble ensemble;
 
-    /** The port that the server would have, if another process had not listened there. */
+    /** The port that the server would have had if another process had not been listening on it. */
     private static int taken;
 
-    private static Observed founded;
+    private static Observed bootstrapped;
 
     @TempDir
     Path empty;
@@ -67,17 +67,17 @@ class LocalPlatformTest {
     @BeforeAll
     static void found() throws Exception {
         int wouldBe = PortAllocation.open(dir, new Directories(dir.resolve("servers")))
-                .free(Set.of())
+                .findFree(Set.of())
                 .client();
         try (ServerSocket foreign = new ServerSocket(wouldBe, 1, InetAddress.getLoopbackAddress())) {
             taken = foreign.getLocalPort();
             ensemble = new LocalEnsemble(dir);
-            founded = ensemble.form(ONE);
+            bootstrapped = ensemble.form(ONE);
         }
     }
 
     @AfterAll
-    static void endEveryServer() throws IOException {
+    static void stopAllServers() throws IOException {
         ensemble.close();
     }
 
@@ -87,7 +87,7 @@ class LocalPlatformTest {
     }
 
     @Test
-    void onlyASpecIsKnownOfAnEnsembleThatWasNotApplied() throws Exception {
+    void unappliedEnsembleHasOnlyASpec() throws Exception {
         try (LocalEnsemble fresh = new LocalEnsemble(empty)) {
             Observed nothing = fresh.observe(ONE);
             assertThat(nothing.objects()).extracting("state").containsExactly(State.MISSING);
@@ -98,43 +98,43 @@ class LocalPlatformTest {
     }
 
     @Test
-    void ensembleFormsInAnEmptyDirectoryAtPortsThatAreFree() {
-        assertThat(address(founded, 1).port()).isNotEqualTo(taken);
-        assertThat(founded.members()).singleElement().satisfies(member -> {
+    void ensembleFormsInAnEmptyDirectoryOnFreePorts() {
+        assertThat(address(bootstrapped, 1).port()).isNotEqualTo(taken);
+        assertThat(bootstrapped.members()).singleElement().satisfies(member -> {
             Server.Serving serving = member.server().serving().orElseThrow();
             assertThat(serving.role()).isEqualTo(Role.LEADER);
             assertThat(serving.membership()).isEqualTo(Membership.ofMajority(1L << 32, Set.of(1), Set.of()));
             assertThat(serving.version()).isEqualTo("3.9.5");
             assertThat(member.instance().orElseThrow().ready()).isTrue();
             assertThat(member.instance().orElseThrow().revision())
-                    .isEqualTo(founded.target().orElseThrow().id());
+                    .isEqualTo(bootstrapped.target().orElseThrow().id());
         });
-        assertThat(founded.objects()).extracting("state").containsExactly(State.CURRENT);
-        assertThat(founded.budgets()).singleElement().satisfies(budget -> {
+        assertThat(bootstrapped.objects()).extracting("state").containsExactly(State.CURRENT);
+        assertThat(bootstrapped.budgets()).singleElement().satisfies(budget -> {
             assertThat(budget.name()).isEqualTo("kafka-budget");
             assertThat(budget.disruptionsAllowed()).isEqualTo(1);
         });
     }
 
     @Test
-    void aSecondObservationChangesNoTime() {
+    void secondObservationKeepsAllTimestamps() {
         assertThat(ensemble.platform().pids(ID)).containsOnlyKeys(1);
-        assertThat(sinces(ensemble.observe(ONE))).isEqualTo(sinces(before));
+        assertThat(timestamps(ensemble.observe(ONE))).isEqualTo(timestamps(before));
     }
 
-    private static List<Instant> sinces(Observed observed) {
+    private static List<Instant> timestamps(Observed observed) {
         return observed.members().stream()
                 .map(member -> member.instance().orElseThrow().since())
                 .toList();
     }
 
     @Test
-    void aChangeReachesAServerOnlyByItsRestartWhichKeepsItsData() throws Exception {
+    void changeTakesEffectOnlyOnARestartWhichKeepsTheData() throws Exception {
         // Given a server with data
         Instance old = member(before, 1).instance().orElseThrow();
         long zxid = zxid(before);
 
-        // When the spec changes, the server is outdated; and when the spec is applied, no server stops
+        // When the spec changes, the server becomes outdated, but applying the spec stops no server
         Desired changed = desired(1, 0, Map.of("syncLimit", "7"));
         Observed outdated = ensemble.observe(changed);
         assertThat(outdated.revisions().unreleased().orElseThrow().objects())
@@ -159,7 +159,7 @@ class LocalPlatformTest {
         assertThat(now.aspects().get("config")).isNotEqualTo(old.aspects().get("config"));
         assertThat(now.aspects().get("jvm")).isEqualTo(old.aspects().get("jvm"));
         assertThat(zxid(after)).isGreaterThan(zxid);
-        // And the same step again does nothing
+        // And repeating the step does nothing
         assertThat(ensemble.platform().act(changed, restart)).isInstanceOf(Outcome.Stale.class);
     }
 
@@ -174,7 +174,7 @@ class LocalPlatformTest {
     }
 
     @Test
-    void exhaustedBudgetHoldsAServingServer() {
+    void exhaustedBudgetBlocksTheRestartOfAServingServer() {
         Desired strict =
                 Desired.of(ID, SpecSketch.of(1).heap("128Mi").maxUnavailable(0).build(), 2);
         Instance running = member(before, 1).instance().orElseThrow();
@@ -211,7 +211,7 @@ class LocalPlatformTest {
                     })
                     .observed();
 
-            // A permit does not repair the server, so it is given once, and the delay between two starts grows
+            // A permit does not fix the server, so it is issued only once, and the delay between starts grows
             assertThat(permits).hasSize(1);
             Instance crashed = member(observed, 1).instance().orElseThrow();
             assertThat(crashed.phase()).isEqualTo(Phase.CRASHED);
@@ -221,14 +221,14 @@ class LocalPlatformTest {
 
     @Test
     void nextDaemonAdoptsTheRunningServerAndRestartsItWhenItIsKilled() throws Exception {
-        // Given a daemon that was killed without ending its servers
+        // Given a daemon that was killed without stopping its servers
         Map<Integer, Long> pids = ensemble.platform().pids(ID);
         ensemble.platform().close();
 
-        // When another one opens the directory
+        // When a new daemon opens the directory
         ensemble.reopen();
 
-        // Then it has the same process, and recognizes it
+        // Then it adopts the same process
         Observed adopted = ensemble.observe(ONE);
         assertThat(ensemble.platform().pids(ID)).isEqualTo(pids);
         String uid = member(before, 1).instance().orElseThrow().uid();
@@ -236,7 +236,7 @@ class LocalPlatformTest {
         assertThat(adopted.target()).isEqualTo(before.target());
         assertThat(LocalEnsemble.allServe(adopted)).isTrue();
 
-        // And when the process is killed, the server comes back with its data, and the listener hears of it
+        // And when the process is killed, the server restarts with its data, and the listener is notified
         ensemble.exits.clear();
         ensemble.signal("KILL", 1);
         Observed after = ensemble.await(
@@ -258,7 +258,7 @@ class LocalPlatformTest {
         assertThat(Ports.from(port).portInUse()).isEmpty();
         ensemble.platform().close();
 
-        // When another process takes the port meanwhile, it is named
+        // When another process takes the port in the meantime, the conflict is reported
         try (ServerSocket foreign = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             ensemble.reopen();
             Instance waiting = member(ensemble.observe(ONE), 1).instance().orElseThrow();
@@ -274,7 +274,7 @@ class LocalPlatformTest {
     }
 
     @Test
-    void anEndedEnsembleStaysEndedUntilItIsAppliedAgain() throws Exception {
+    void removedEnsembleStaysStoppedUntilItIsAppliedAgain() throws Exception {
         ensemble.platform().end(ID);
         ensemble.platform().close();
         ensemble.reopen();
@@ -285,7 +285,7 @@ class LocalPlatformTest {
     }
 
     @Test
-    void anotherVersionThanTheBundledOneIsRefused() {
+    void versionThatIsNotBundledIsRejected() {
         Desired other = Desired.of(ID, SpecSketch.of(1).version("3.8.6").build(), 1);
 
         assertThat(ensemble.apply(other))

@@ -33,12 +33,12 @@ class LocalRecoveryTest {
     private LocalEnsemble ensemble;
 
     @AfterEach
-    void endEveryServer() throws IOException {
+    void stopAllServers() throws IOException {
         ensemble.close();
     }
 
     @Test
-    void survivorsWritesComeBackOnEveryServerAndSessionsEnd() throws Exception {
+    void survivorsDataIsRestoredToEveryServerAndSessionsExpire() throws Exception {
         ensemble = new LocalEnsemble(dir);
         Desired three = Desired.of(
                 ID,

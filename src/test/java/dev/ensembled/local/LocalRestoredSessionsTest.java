@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What applications see of a full restore (docs/invariants.md, rule 15). No session times out within a test. */
+/** Tests how a full restore affects applications (docs/invariants.md, rule 15). No session times out during a test. */
 @Timeout(300)
 @Tag("integration")
 class LocalRestoredSessionsTest {
@@ -49,7 +49,7 @@ class LocalRestoredSessionsTest {
                 .settle(Duration.ZERO);
     }
 
-    /** A client with the states of its connection. */
+    /** A client, and the states that its connection went through. */
     private record Application(CuratorFramework client, List<ConnectionState> states) implements AutoCloseable {
         static Application at(String server) {
             CuratorFramework client = CuratorFrameworkFactory.builder()
@@ -79,14 +79,14 @@ class LocalRestoredSessionsTest {
     }
 
     @Test
-    void applicationsLoseTheirSessionsAndGoOnWithTheRestoredData() throws Exception {
+    void applicationsLoseTheirSessionsAndContinueWithTheRestoredData() throws Exception {
         try (LocalEnsemble ensemble = new LocalEnsemble(dir)) {
             String server = settle(ensemble, spec());
             try (Application a = Application.at(server);
                     Application b = Application.at(server);
                     LeaderLatch successor = new LeaderLatch(b.client(), "/leader");
                     CuratorCache cache = CuratorCache.build(b.client(), "/config")) {
-                // Given a backup in which A holds a lock and leads, and B follows a znode
+                // Given a backup in which A holds a lock and is the leader, and B watches a znode
                 InterProcessMutex released = a.lock("/released");
                 LeaderLatch first = new LeaderLatch(a.client(), "/leader");
                 first.start();
@@ -96,7 +96,7 @@ class LocalRestoredSessionsTest {
                 List<String> seen = follow(cache);
                 String backup = backUp(ensemble);
 
-                // And that A then gives up both, takes another lock, and changes the znode
+                // And A then gives up both, takes a different lock, and changes the znode
                 released.release();
                 first.close();
                 a.lock("/taken");
@@ -113,7 +113,7 @@ class LocalRestoredSessionsTest {
                 }
                 b.lock("/taken");
 
-                // And nothing that A gave up is in B's way, and B's cache reports the old value
+                // And nothing that A gave up blocks B, and B's cache reports the old value
                 b.lock("/released");
                 eventually("B leads again", successor::hasLeadership);
                 eventually("an event of the cache", () -> seen.equals(List.of("old", "new", "old")));
@@ -162,7 +162,7 @@ class LocalRestoredSessionsTest {
                 && result.status().memory().handledRestore() != null);
     }
 
-    /** Starts the cache, and returns the values that its events have had. */
+    /** Starts the cache, and returns a list that collects the values of its events. */
     private static List<String> follow(CuratorCache cache) {
         List<String> seen = new CopyOnWriteArrayList<>();
         cache.listenable()

@@ -34,7 +34,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real server is rolled back by the command, with a spec that keeps one backup only (docs/invariants.md, rule 16). */
+/**
+ * Tests the rollback command on a real server, with a spec that retains only one backup (docs/invariants.md, rule 16).
+ */
 @Timeout(380)
 @Tag("integration")
 class LocalRollbackTest {
@@ -73,13 +75,13 @@ class LocalRollbackTest {
     }
 
     @AfterEach
-    void endEveryServer() throws IOException {
+    void stopAllServers() throws IOException {
         ensemble.close();
     }
 
     @Test
-    void healthyEnsembleIsRolledBackAndThatIsUndone() throws Exception {
-        // Given a change that a pause holds
+    void healthyEnsembleIsRolledBackAndTheRollbackIsUndone() throws Exception {
+        // Given a change that is blocked by a pause
         ensemble.store().requests().set(ID, Requests.PAUSED, "true");
         ensemble.accept(withBackups().heap("160Mi").build());
         String revision = ensemble.drive(LocalRollbackTest::isPaused)
@@ -96,7 +98,7 @@ class LocalRollbackTest {
             session.requireEndedAt(server);
             assertThat(ensemble.status().members().get(0).revision()).isEqualTo(revision);
             String undo = ensemble.status().memory().rollback().undo();
-            // The latest backup must not stay that of the migrated data.
+            // The backup of the migrated data must not remain the latest one.
             ensemble.drive(result ->
                     !result.status().backup().newest().orElseThrow().time().equals(undo));
             assertThat(ensemble.status().backup().backups())
@@ -149,7 +151,7 @@ class LocalRollbackTest {
         assertThat(read()).isEqualTo("migrated");
     }
 
-    /** Earlier releases doubled the epoch with each restore, and reached this one after 21 of them. */
+    /** Earlier releases doubled the epoch with each restore, and reached this value after 21 restores. */
     @Test
     @Tag("long")
     void hugeEpochGrowsByStepsAndItsOverflowStopsNoServer() throws Exception {
@@ -198,7 +200,7 @@ class LocalRollbackTest {
         return CommandRun.of(all.toArray());
     }
 
-    /** Runs cycles until the command has ended. */
+    /** Runs cycles until the command has finished. */
     private CommandRun await(Object... options) throws InterruptedException {
         CompletableFuture<CommandRun> run = CompletableFuture.supplyAsync(() -> restore(options));
         ensemble.drive(result -> run.isDone());

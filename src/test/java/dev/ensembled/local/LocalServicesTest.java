@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What servers have in a cluster is available on one machine too, or is refused with a reason. */
+/** Tests that each server feature of a cluster either works in local mode, or is rejected with a reason. */
 @Tag("integration")
 class LocalServicesTest {
     private static final String JAAS =
@@ -93,7 +93,7 @@ class LocalServicesTest {
                 "| -Xlog:gc:file=/no/such/gc.log | /no/such does not exist",
                 "| -XX:HeapDumpPath=/no/such/dump | /no/such does not exist"
             })
-    void unsupportedSpecIsRefusedWithTheReason(String setting, String option, String reason) throws IOException {
+    void unsupportedSpecIsRejectedWithTheReason(String setting, String option, String reason) throws IOException {
         Map<String, String> config = setting == null
                 ? Map.of()
                 : Map.of(setting.substring(0, setting.indexOf('=')), setting.substring(setting.indexOf('=') + 1));

@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What needs a step of its own on Kubernetes is carried out with local servers too, or has no effect. Nothing blocks. */
+/**
+ * Tests that changes that need a dedicated step on Kubernetes either work locally or have no effect, and never block.
+ */
 @Timeout(300)
 @Tag("integration")
 class LocalStepsTest {
@@ -85,7 +87,7 @@ class LocalStepsTest {
 
     @Test
     void serversStartOnTheDataOfAnotherEnsembleOnceItIsNamed(@TempDir Path original) throws Exception {
-        // Given the data of an ensemble with another name and other ports
+        // Given the data of an ensemble with a different name and different ports
         String fields = "version: 3.9.6, voters: 3";
         try (LocalEnsemble ensemble = new LocalEnsemble(original);
                 CuratorFramework client = client(settle(ensemble, fields))) {

@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real server is stopped by its spec and started again, as the commands show it (docs/invariants.md, rule 18). */
+/**
+ * Tests stopping a real server through its spec and starting it again, as seen through the CLI (docs/invariants.md,
+ * rule 18).
+ */
 @Timeout(380)
 @Tag("integration")
 class LocalStopTest {
@@ -40,7 +43,7 @@ class LocalStopTest {
     }
 
     @AfterEach
-    void endEveryServer() throws IOException {
+    void stopAllServers() throws IOException {
         ensemble.close();
     }
 
@@ -49,7 +52,7 @@ class LocalStopTest {
     }
 
     @Test
-    void dataOutlastsAStopAndAChangeWaitsForTheStart() throws Exception {
+    void dataSurvivesAStopAndAChangeWaitsForTheStart() throws Exception {
         // A new ensemble that is stopped has no server
         assertThat(settle(spec().stopped(true)).observed().instances()).isEmpty();
         String server = address(settle(spec()).observed(), 1).toString();
@@ -65,7 +68,7 @@ class LocalStopTest {
         assertThat(run("approve").out()).contains("approved: the stop of all servers");
         ensemble.drive(result -> result.decision().isDone());
 
-        // Then no server runs, also under another daemon
+        // Then no server runs, even after a daemon restart
         ensemble.close();
         ensemble = new LocalEnsemble(dir);
         ensemble.drive(result -> result.decision().isDone());
@@ -75,8 +78,7 @@ class LocalStopTest {
         assertThat(status.out()).contains("kafka: Stopped", "remove spec.stopped", "rolled out after the start");
         assertThat(run("restore", "--backup", "latest").err()).contains("is stopped");
 
-        // When it is started, then the server has its address, its data and its revision, and the change waits as any
-        // other
+        // When it is started, then the server keeps its address, data and revision, and the change waits like any other
         ensemble.accept(spec().heap("160Mi").build());
         awaitApproval();
         assertThat(ensemble.status().members().get(0).revision()).isEqualTo(revision);

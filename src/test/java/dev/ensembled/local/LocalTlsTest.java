@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** TLS and users on a laptop: the Secrets of a cluster are directories. */
+/** Tests TLS and client authentication in local mode, where Secrets are directories. */
 @Timeout(900)
 @Tag("integration")
 class LocalTlsTest {
@@ -63,7 +63,7 @@ class LocalTlsTest {
     }
 
     @AfterEach
-    void endEveryServer() throws IOException {
+    void stopAllServers() throws IOException {
         ensemble.close();
     }
 
@@ -86,13 +86,13 @@ class LocalTlsTest {
 
     @Tag("long")
     @Test
-    void threeRollsTurnTlsBetweenServersOnAndLoseNoWrite() throws Exception {
-        // Given an ensemble without TLS, and a client that writes all the time
+    void threeRollingRestartsEnableQuorumTlsWithoutLosingWrites() throws Exception {
+        // Given an ensemble without TLS, and a client that writes continuously
         Observed plain = ensemble.settle(Desired.of(ID, spec(3).build(), 1));
         Set<String> instances = new HashSet<>(uids(plain));
         assertThat(electionCertificate(plain, 1)).isEmpty();
         try (LoadingClient client = LoadingClient.at(plain.connectString())) {
-            // When TLS is wanted, then nothing is restarted before there is a certificate
+            // When TLS is enabled, then nothing is restarted until there is a certificate
             Desired encrypted =
                     Desired.of(ID, spec(3).tls(new TlsSpec(true, null)).build(), 2);
             ensemble.accept(encrypted.spec());
@@ -106,7 +106,7 @@ class LocalTlsTest {
                             + " for example as docs/tls.md shows");
             assertThat(uids(ensemble.observe(encrypted))).isEqualTo(instances);
 
-            // When there is one, then each server is restarted three times
+            // When the certificate exists, then each server is restarted three times
             secret("kafka-quorum-tls", AUTHORITY.issue());
             for (QuorumTls mode : List.of(QuorumTls.ALLOWED, QuorumTls.PREFERRED, QuorumTls.REQUIRED)) {
                 ensemble.drive(result -> {
@@ -146,7 +146,7 @@ class LocalTlsTest {
         ensemble.drive(result -> result.decision() instanceof Decision.Done);
         assertThat(certificate(election)).isEmpty();
 
-        // And when TLS is turned on again, no server needs to accept the certificate of the time before
+        // And when TLS is turned on again, no server needs to trust the earlier certificate
         secret("kafka-quorum-tls", new TestAuthority("other").issue());
         ensemble.settle(Desired.of(ID, spec(1).tls(new TlsSpec(true, null)).build(), 3));
         assertThat(certificate(election)).isPresent();
@@ -173,7 +173,7 @@ class LocalTlsTest {
 
     @Tag("long")
     @Test
-    void serversDoNotRestartToAuthenticateClientsWithoutAuthorities() throws Exception {
+    void serversDoNotRestartToAuthenticateClientsWithoutACa() throws Exception {
         Map<String, String> data = new TreeMap<>(AUTHORITY.issue());
         data.remove("ca.crt");
         secret("kafka-client-tls", data);
@@ -219,7 +219,7 @@ class LocalTlsTest {
         assertThat(ensemble.platform().services(ID).get(1)).containsEntry("secure-client", address);
         Path trusted = Files.writeString(dir.resolve("authority.pem"), AUTHORITY.pem());
 
-        // Then clients with TLS write, and others still connect without it
+        // Then TLS clients can write, and plaintext clients can still connect
         SecureClient.create("/written-with-tls", address, trusted);
         assertThat(SecureClient.children("/", address, trusted)).contains("written-with-tls");
         assertThat(LocalEnsemble.allServe(observed)).isTrue();
@@ -235,7 +235,7 @@ class LocalTlsTest {
         assertThat(uids(ensemble.observe(desired))).isEqualTo(uids(observed));
         assertThat(SecureClient.children("/", address, trusted)).contains("written-with-tls");
 
-        // And a certificate that cannot be used is not handed on
+        // And an unusable certificate is not passed to the server
         secret("kafka-client-tls", Map.of("tls.crt", AUTHORITY.issue().get("tls.crt")));
         Decision.Stalled held = stalled();
         assertThat(held.gate()).isEqualTo(Gate.CERTIFICATE);
@@ -267,7 +267,7 @@ class LocalTlsTest {
     }
 
     @Test
-    void closingThePortWithoutTlsIsRefused() {
+    void closingThePlaintextPortIsRejected() {
         TlsSpec required = new TlsSpec(null, new ClientTls(null, null, true));
 
         assertThat(ensemble.platform().refusal(spec(1).tls(required).build()))

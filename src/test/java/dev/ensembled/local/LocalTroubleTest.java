@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Failures of real servers that serve, or did, and how they are reported. */
+/** Tests how failures of real servers are reported, for servers that are or were serving. */
 @Tag("long")
 @Timeout(300)
 @Tag("integration")
@@ -57,7 +57,7 @@ class LocalTroubleTest {
     }
 
     @AfterEach
-    void endEveryServer() throws Exception {
+    void stopAllServers() throws Exception {
         ensemble.close();
     }
 
@@ -95,14 +95,14 @@ class LocalTroubleTest {
         team.close();
         Map<Integer, String> before = uids(good);
 
-        // When a push makes servers refuse clients without a kind of authentication that ensembled cannot do
+        // When a push makes the servers require a kind of authentication that ensembled does not support
         ensemble.accept(desired(3, "128Mi", REFUSING).spec());
         ensemble.drive(result -> "sanity-test".equals(result.status().rollout().gate()));
         ensemble.platform().close();
         ensemble.reopen();
         Result stalled = ensemble.drive(result -> stalledBy(result, "sanity-test"));
 
-        // Then one server was restarted, and the ensemble stalls by what the next daemon reads from the status
+        // Then only one server was restarted, and the next daemon learns from the status that the ensemble is stalled
         Map<Integer, String> held = uids(good);
         List<Integer> restarted = held.keySet().stream()
                 .filter(id -> !held.get(id).equals(before.get(id)))
@@ -111,7 +111,7 @@ class LocalTroubleTest {
         assertThat(stalled.status().rollout().reason())
                 .contains("through member " + restarted.get(0), "SESSIONCLOSEDREQUIRESASLAUTH", "push a fix");
 
-        // And a revert restarts that server and no other one
+        // And a revert restarts only that server
         ensemble.settle(good);
         Map<Integer, String> after = uids(good);
         assertThat(after.keySet().stream().filter(id -> !after.get(id).equals(held.get(id))))
@@ -119,7 +119,7 @@ class LocalTroubleTest {
     }
 
     @Test
-    void serverAtItsConnectionLimitIsNamedWithTheRemedy() throws Exception {
+    void serverAtItsConnectionLimitIsReportedWithTheRemedy() throws Exception {
         Desired desired = desired(1, "128Mi", Map.of("maxClientCnxns", "4"));
         ensemble.settle(desired);
         Observed observed = ensemble.observe(desired);
@@ -163,7 +163,7 @@ class LocalTroubleTest {
     }
 
     @Test
-    void onlyVoterThatHangsIsHealedByTheCommandInTheReason() throws Exception {
+    void hungSingleVoterIsFixedByTheSuggestedCommand() throws Exception {
         ensemble.settle(desired(1, "128Mi", Map.of()));
 
         ensemble.signal("STOP", 1);
@@ -198,7 +198,7 @@ class LocalTroubleTest {
         assertThat(member(healed, 1).server()).isInstanceOf(Server.Serving.class);
     }
 
-    /** A write that was too large for the heap may fit when it is read again: then this writes more. */
+    /** Keeps writing, because a write that overflowed the heap may fit when the server replays it. */
     private Result fillUntilItStalls(Desired small) throws Exception {
         for (int round = 0; round < 10; round++) {
             fill(address(ensemble.observe(small), 1).toString(), round);

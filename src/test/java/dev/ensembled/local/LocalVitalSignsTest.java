@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real servers raise the findings that need no cluster; VitalSignsIT has the others. */
+/** Tests the findings that need no cluster, with real servers. VitalSignsIT covers the others. */
 @Tag("long")
 @Tag("integration")
 @Timeout(400)
@@ -50,8 +50,8 @@ class LocalVitalSignsTest {
     }
 
     @Test
-    void requestsThatWaitAreReported() throws Exception {
-        // The server answers its queue once every two seconds.
+    void queuedRequestsAreReported() throws Exception {
+        // The server flushes its queue only every two seconds.
         Observed observed = ensemble.settle(LocalEnsemble.desired(1, 0, Map.of()));
         ensemble.accept(LocalEnsemble.spec(
                 1, 0, Map.of("flushDelay", "2000", "maxWriteQueuePollTime", "2000", "maxBatchSize", "0")));
@@ -98,8 +98,8 @@ class LocalVitalSignsTest {
     void leaderThatKeepsFreezingIsReportedAtTheThirdElection() throws Exception {
         ensemble.settle(LocalEnsemble.desired(3, 0, Map.of("tickTime", "500", "initLimit", "40")));
         // Elections soon after the bootstrap are expected.
-        Instant calm = Instant.now().plusSeconds(32);
-        Result result = ensemble.drive(any -> Instant.now().isAfter(calm));
+        Instant graceEnd = Instant.now().plusSeconds(32);
+        Result result = ensemble.drive(any -> Instant.now().isAfter(graceEnd));
 
         for (int election = 1; election <= 3; election++) {
             assertThat(VitalSign.findingsIn(ensemble.status())).isEmpty();

@@ -25,7 +25,7 @@ class ReadyTransitionsTest {
     }
 
     @Test
-    void crashLoopDoesNotBeginANewTime() {
+    void crashLoopDoesNotResetTheTime() {
         at(1, process("one", "new", 0), DOWN);
 
         assertThat(at(20, process("two", "new", 19), DOWN)).isEqualTo(time(0));
@@ -34,7 +34,7 @@ class ReadyTransitionsTest {
     }
 
     @Test
-    void serverThatServedInBetweenBeginsANewTime() {
+    void servingInBetweenResetsTheTime() {
         at(1, process("one", "new", 0), DOWN);
         assertThat(at(10, process("one", "new", 0), serving(8))).isEqualTo(time(8));
         assertThat(transitions.hasServed(SLOT, process("one", "new", 0))).isTrue();
@@ -45,7 +45,7 @@ class ReadyTransitionsTest {
     }
 
     @Test
-    void successorOfAHungProcessBeginsANewTime() {
+    void replacingAHungProcessResetsTheTime() {
         at(10, process("one", "new", 0), serving(8));
         at(30, process("one", "new", 0), new Server.Unknown("no response", Server.Failure.NO_RESPONSE));
 
@@ -64,7 +64,7 @@ class ReadyTransitionsTest {
     }
 
     @Test
-    void anotherRevisionBeginsANewTime() {
+    void newRevisionResetsTheTime() {
         at(1, process("one", "bad", 0), DOWN);
 
         assertThat(at(61, process("two", "good", 60), DOWN)).isEqualTo(time(60));

@@ -38,7 +38,7 @@ class AccessTest {
         "/api/v1,                FOR_LOOPBACK_ONLY",
         "/api/v1x/plan,          FOR_LOOPBACK_ONLY",
     })
-    void otherMachinesGetProbesAndWhatRequiresAToken(String path, Verdict verdict) {
+    void remoteClientsGetProbesAndAuthenticatedEndpoints(String path, Verdict verdict) {
         assertThat(CLOSED.verdict(new Request(false, "GET", path, "10.244.1.5:8080", "")))
                 .isEqualTo(verdict);
         assertThat(CLOSED.verdict(new Request(false, "GET", path, "localhost:8080", "")))
@@ -54,7 +54,7 @@ class AccessTest {
         "/,                      FOR_LOOPBACK_ONLY",
         "/q/health/live,         PROBE",
     })
-    void otherMachinesGetMetricsIfTheSettingsOpenThem(String path, Verdict verdict) {
+    void remoteClientsGetMetricsIfTheSettingsAllowIt(String path, Verdict verdict) {
         assertThat(METRICS.verdict(new Request(false, "GET", path, "10.244.1.5:8080", "")))
                 .isEqualTo(verdict);
         assertThat(CLOSED.verdict(new Request(false, "GET", "/metrics", "10.244.1.5:8080", "")))
@@ -109,12 +109,12 @@ class AccessTest {
         "https://evil.example,      OTHER_SITE",
         "null,                      OTHER_SITE",
     })
-    void requestsFromOtherSitesAreRefused(String origin, Verdict verdict) {
+    void crossOriginRequestsAreRejected(String origin, Verdict verdict) {
         assertThat(CLOSED.verdict(new Request(true, "POST", "/api/fetch", "localhost:8080", origin)))
                 .isEqualTo(verdict);
     }
 
-    /** Browsers always name the origin of a form; only programs do not, and they use the API. */
+    /** Browsers always send the origin of a form. Other clients do not, but they use the API. */
     @ParameterizedTest
     @CsvSource({
         "'',                    OTHER_SITE",
@@ -123,7 +123,7 @@ class AccessTest {
         "http://localhost:8081, OTHER_SITE",
         "http://localhost:8080, SERVE",
     })
-    void formsOfOurOwnPagesAreAcceptedOnly(String origin, Verdict verdict) {
+    void onlySameOriginFormsAreAccepted(String origin, Verdict verdict) {
         assertThat(CLOSED.verdict(new Request(true, "POST", "/login", "localhost:8080", origin)))
                 .isEqualTo(verdict);
         assertThat(CLOSED.verdict(new Request(true, "POST", "/ensembles/a/b", "localhost:8080", origin)))

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a browser, another machine and an attacker's page get from the whole daemon. */
+/** Tests how the whole daemon responds to a browser, to a remote client and to a malicious page. */
 @QuarkusTest
 @TestProfile(LaptopProfile.class)
 @Tag("integration")
@@ -45,7 +45,7 @@ class HttpGuardQuarkusTest {
         "/no-such-thing,   404",
         "/q/no-such-thing, 404",
     })
-    void everyAnswerHasTheSecurityHeaders(String path, int status) throws Exception {
+    void everyResponseHasTheSecurityHeaders(String path, int status) throws Exception {
         String answer = get(InetAddress.getLoopbackAddress(), path, "localhost:" + port);
 
         assertThat(answer).startsWith("HTTP/1.1 " + status + " ");
@@ -92,7 +92,7 @@ class HttpGuardQuarkusTest {
     }
 
     @Test
-    void whatAnAddressSaysIsEscaped() throws Exception {
+    void valuesFromTheUrlAreEscaped() throws Exception {
         InetAddress here = InetAddress.getLoopbackAddress();
 
         assertThat(get(here, "/?q=%22%3E%3Cscript%3E&state=%3Cb%3E&page=-1", "localhost:" + port))
@@ -106,7 +106,7 @@ class HttpGuardQuarkusTest {
     }
 
     @Test
-    void eventsSayAtOnceWhichNumberThePageHas() throws Exception {
+    void eventStreamSendsThePageVersionImmediately() throws Exception {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(20_000);
             socket.getOutputStream()
@@ -124,10 +124,10 @@ class HttpGuardQuarkusTest {
     }
 
     @Test
-    void twoHundredPagesAreLiveAndAClosedOneMakesRoom() throws Exception {
+    void eventStreamsAreLimitedAndClosingOneFreesASlot() throws Exception {
         List<Socket> clients = new ArrayList<>();
         try {
-            // Connections of other tests may end a moment later
+            // Connections from other tests may take a moment to close
             await(() -> {
                 while (clients.size() < 200 && listen(clients)) {}
                 return clients.size() == 200;
@@ -144,7 +144,7 @@ class HttpGuardQuarkusTest {
         }
     }
 
-    /** Opens a connection for events; returns whether the server accepts it, and not that there are too many. */
+    /** Opens an event stream, and returns false if the server rejects it because there are too many. */
     private boolean listen(List<Socket> clients) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout(20_000);
@@ -169,7 +169,7 @@ class HttpGuardQuarkusTest {
     }
 
     @Test
-    void tooLongRequestIsRefused() throws Exception {
+    void oversizedRequestIsRejected() throws Exception {
         assertThat(statusOf("GET / HTTP/1.1\r\nHost: a\r\nX-Long: " + "x".repeat(20_000) + "\r\n\r\n"))
                 .isEqualTo("431");
         assertThat(statusOf("GET /" + "x".repeat(5_000) + " HTTP/1.1\r\nHost: a\r\n\r\n"))
@@ -178,7 +178,7 @@ class HttpGuardQuarkusTest {
                 .isEqualTo("413");
     }
 
-    /** The connection may be closed before the answer has ended, since the server does not read the whole request. */
+    /** The connection may close in mid-response, since the server does not read the whole request. */
     private String statusOf(String request) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(20_000);
@@ -191,7 +191,7 @@ class HttpGuardQuarkusTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/", "/api/ensembles", "/q/health/well", "/q/health/live"})
-    void requestForAForeignHostNameIsRefused(String path) throws Exception {
+    void requestForAnUnknownHostIsRejected(String path) throws Exception {
         String answer = get(InetAddress.getLoopbackAddress(), path, "rebound.example:" + port);
 
         assertThat(answer).startsWith("HTTP/1.1 403 ").contains("ENSEMBLED_WEB_HOSTS");
@@ -226,8 +226,8 @@ class HttpGuardQuarkusTest {
         "/q/health/ready, 200",
         "/q/health/started, 200",
     })
-    void anotherMachineGetsTheOutcomeOfTheProbesOnly(String path, int status) throws Exception {
-        Optional<InetAddress> address = addressForOthers();
+    void remoteClientGetsOnlyTheProbeResults(String path, int status) throws Exception {
+        Optional<InetAddress> address = nonLoopbackAddress();
         assumeThat(address).as("this machine has an address beside loopback").isPresent();
 
         String answer = get(address.get(), path, address.get().getHostAddress() + ":" + port);
@@ -237,7 +237,7 @@ class HttpGuardQuarkusTest {
         assertSecure(answer);
     }
 
-    private static Optional<InetAddress> addressForOthers() throws IOException {
+    private static Optional<InetAddress> nonLoopbackAddress() throws IOException {
         return Collections.list(NetworkInterface.getNetworkInterfaces()).stream()
                 .flatMap(NetworkInterface::inetAddresses)
                 .filter(address -> !address.isLoopbackAddress() && address.getAddress().length == 4)
@@ -248,7 +248,7 @@ class HttpGuardQuarkusTest {
         return send(address, "GET " + path + " HTTP/1.1\r\nHost: " + host + "\r\n");
     }
 
-    /** By hand, since clients of the JDK choose the host themselves. */
+    /** Writes raw HTTP, since the JDK's clients do not allow setting the Host header. */
     private String send(InetAddress address, String request) throws IOException {
         try (Socket socket = new Socket(address, port)) {
             socket.setSoTimeout(20_000);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Login, logout and forged forms, as a browser and an attacker send them. */
+/** Tests login, logout and forged forms. */
 @QuarkusTest
 @TestProfile(LaptopProfile.class)
 @Tag("integration")
@@ -49,7 +49,7 @@ class LoginQuarkusTest {
                         + "\r\nConnection: close\r\n\r\n");
     }
 
-    /** From 127.0.0.{@code from}, since logins are limited by address. */
+    /** Sends from 127.0.0.{@code from}, since logins are rate-limited by address. */
     private String send(int from, String request) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port, loopback(from), 0)) {
             socket.setSoTimeout(20_000);
@@ -118,12 +118,12 @@ class LoginQuarkusTest {
 
     @ParameterizedTest
     @CsvSource({"https://evil.example/", "//evil.example", "sources/../../x", "javascript:alert(1)"})
-    void aLoginLeadsToOurPagesOnly(String back) throws Exception {
+    void loginRedirectsOnlyToOurOwnPages(String back) throws Exception {
         assertThat(login(5, LocalToken.read(Path.of(dir)), back)).contains("Location: ./\r\n");
     }
 
     @Test
-    void aWrongTokenIsRefusedAndAttemptsAreLimited() throws Exception {
+    void wrongTokenIsRejectedAndAttemptsAreRateLimited() throws Exception {
         String longest = "x".repeat(8_000);
         assertThat(login(6, longest, ""))
                 .startsWith("HTTP/1.1 403 ")

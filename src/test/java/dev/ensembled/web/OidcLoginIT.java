@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The packaged daemon, Debian's Chromium and an OpenID provider whose tokens the API server accepts. */
+/** Tests the packaged daemon with Debian's Chromium, and an OpenID provider whose tokens the API server accepts. */
 @Tag("api-server")
 class OidcLoginIT {
 
@@ -43,7 +43,7 @@ class OidcLoginIT {
     private Process daemon;
 
     @BeforeEach
-    void startWhileTheProviderIsAway() throws IOException {
+    void startWhileTheProviderIsDown() throws IOException {
         admin.resource(new NamespaceBuilder()
                         .withNewMetadata()
                         .withName(namespace)
@@ -81,7 +81,7 @@ class OidcLoginIT {
     }
 
     @AfterEach
-    void end() throws InterruptedException {
+    void tearDown() throws InterruptedException {
         daemon.destroy();
         daemon.waitFor();
         admin.namespaces().withName(namespace).delete();
@@ -105,7 +105,7 @@ class OidcLoginIT {
     }
 
     @Test
-    void personIsKnownByTheNameThatTheApiServerUses() throws Exception {
+    void userIsShownWithTheNameThatTheApiServerUses() throws Exception {
         Path chromium = Tools.requireChromium();
         try (OpenIdProvider provider = new OpenIdProvider(admin, namespace, providerPort);
                 Playwright playwright = Playwright.create(
@@ -118,20 +118,20 @@ class OidcLoginIT {
                     .newPage();
             page.navigate("http://127.0.0.1:" + port + "/sources");
 
-            // A person who is refused by the provider learns why nothing happened
+            // A user whom the provider rejects gets an explanation
             page.locator("text=Log in").click();
             page.locator("text=Log in with OpenID Connect").click();
             page.locator("text=Refuse").click();
             assertThat(page.locator("[role=alert]").innerText()).startsWith("The OpenID provider rejected the login");
 
-            // A person whose token is of another cluster is not logged in
+            // A token for a different cluster does not log the user in
             provider.issueForOthers(true);
             page.locator("text=Log in with OpenID Connect").click();
             page.locator("text=Accept").click();
             assertThat(page.locator("[role=alert]").innerText()).contains("The token is not valid");
             provider.issueForOthers(false);
 
-            // And a login leads back to the page from which the person came
+            // A login returns to the page that the user came from
             page.navigate("http://127.0.0.1:" + port + "/sources");
             page.locator("text=Log in").click();
             page.locator("text=Log in with OpenID Connect").click();
@@ -144,7 +144,7 @@ class OidcLoginIT {
                     .isEqualTo("ensembled-" + port));
         }
 
-        // Clients of the API are not sent to the provider
+        // API clients are not redirected to the provider
         assertThat(get("/api/ensembles", "").statusCode()).isEqualTo(200);
         assertThat(get("/login/oidc", "no-token").statusCode()).isNotEqualTo(200);
     }

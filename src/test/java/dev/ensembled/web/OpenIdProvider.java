@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * An OpenID provider whose tokens the API server signs and accepts: those of a service account. It is {@code localhost} for the
- * browser, and so another site than the daemon at 127.0.0.1.
+ * An OpenID provider that hands out service account tokens, which the API server signs and accepts. The browser reaches
+ * it as {@code localhost}, which makes it a different site from the daemon at 127.0.0.1.
  */
 final class OpenIdProvider implements AutoCloseable {
     static final String CLIENT = "ensembled-page";
@@ -61,7 +61,7 @@ final class OpenIdProvider implements AutoCloseable {
         server.start();
     }
 
-    /** Whether the tokens are for another cluster. */
+    /** Sets whether the tokens are issued for a different cluster. */
     void issueForOthers(boolean others) {
         forOthers = others;
     }

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/** Bodies of plan requests. A body gives a plan, or the documented error of a bad request. */
+/** Fuzzes the body of a plan request. Every body must yield a plan, or the documented bad request error. */
 public final class PlanRequestFuzz {
     private static final int BAD_REQUEST = 400;
     private static final StubStore STORE = new StubStore();
@@ -41,7 +41,7 @@ public final class PlanRequestFuzz {
 
     private PlanRequestFuzz() {}
 
-    /** The plan of each ensemble then says that the ensemble could not be observed. */
+    /** With this platform, the plan reports that each ensemble could not be observed. */
     private static final class Unreachable implements DryRun {
         @Override
         public Revision wantedRevision(Desired desired) {

@@ -29,12 +29,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The files for the shapes in which ZooKeeper usually runs, each read as the daemon reads it. */
+/** Tests the drafts for common ZooKeeper deployments. Each draft is parsed the way the daemon parses it. */
 class AdoptionDraftTest {
     private static final YAMLMapper YAML = new YAMLMapper();
     private static final List<String> HEAP = List.of("-Xmx512m");
 
-    /** The StatefulSet of the Kubernetes documentation: data and log in one volume, the log inside of the data. */
+    /** The StatefulSet from the Kubernetes tutorial: one volume, with the log directory inside the data directory. */
     private static final String TUTORIAL =
             """
             metadata: {namespace: streaming, name: zk}
@@ -58,7 +58,7 @@ class AdoptionDraftTest {
                 spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 10Gi}}}
             """;
 
-    /** As the chart of Bitnami names things: data and log in one directory of the volume. */
+    /** Named like the Bitnami chart: data and log share one directory of the volume. */
     private static final String CHART =
             """
             metadata: {namespace: streaming, name: solr-zookeeper}
@@ -178,7 +178,7 @@ class AdoptionDraftTest {
         assertThat(read(draft).adopt().ports()).isEqualTo(new Ports(12181, 12888, 13888));
     }
 
-    /** Names of pods may have other numbers than the last one, and the host of a single server often is localhost. */
+    /** A pod name may contain numbers besides its ordinal, and a single server's host is often localhost. */
     @ParameterizedTest
     @CsvSource({
         "zk-1-0.zk-1, 1, 1, 1",
@@ -199,7 +199,7 @@ class AdoptionDraftTest {
         assertThat(read(draft).adopt().firstId()).isEqualTo(first);
     }
 
-    /** Its file has only the numbers of voters and observers, from which the servers would get other ids or other roles. */
+    /** A spec has only the numbers of voters and observers, which would give these servers different ids or roles. */
     @ParameterizedTest
     @CsvSource({
         "1:observer 2:participant 3:participant, replicas: 3,                     the first servers vote",
@@ -228,7 +228,7 @@ class AdoptionDraftTest {
     }
 
     @Test
-    void serviceWithAnotherPortThanItsServersIsAnObstacle() throws IOException {
+    void serviceWithADifferentPortThanItsServersIsAnObstacle() throws IOException {
         FoundEnsemble found = tutorial();
         JsonNode service = YAML.readTree("{metadata: {name: zk-cs}, spec: {ports: [{port: 80, targetPort: 2181}]}}");
         FoundEnsemble renumbered =
@@ -241,7 +241,7 @@ class AdoptionDraftTest {
     }
 
     @Test
-    void theServiceOfTheAdminServerIsNotThatOfClients() throws IOException {
+    void adminServerServiceIsNotMistakenForTheClientService() throws IOException {
         FoundEnsemble found = tutorial();
         JsonNode admin =
                 YAML.readTree("{metadata: {name: zk-admin-server}, spec: {ports: [{port: 8080, targetPort: 8080}]}}");
@@ -258,10 +258,10 @@ class AdoptionDraftTest {
         assertThat(draft.notes()).anyMatch(note -> note.startsWith("Service/zk-admin-server also selects the pods"));
     }
 
-    /** Often, the only Service is headless and has the name of the StatefulSet. */
+    /** Often the only Service is headless, and is named after the StatefulSet. */
     @ParameterizedTest
     @CsvSource({"zk-hs, zk", "zk, zk-client"})
-    void missingServiceForClientsGetsANameThatIsFree(String headless, String clients) throws IOException {
+    void missingClientServiceGetsAnUnusedName(String headless, String clients) throws IOException {
         AdoptionDraft draft = AdoptionDraft.of(found(
                 TUTORIAL.replace("zk-hs", headless),
                 List.of(headless),
@@ -355,7 +355,10 @@ class AdoptionDraftTest {
         assertThat(draft.obstacles()).hasSize(obstacles).allMatch(text -> text.contains("clients log in by " + module));
     }
 
-    /** Servers delete znodes with a time to live if extendedTypesEnabled is missing, and cannot sync large data within a shorter initLimit. */
+    /**
+     * Without extendedTypesEnabled, servers delete znodes with a TTL. With a shorter initLimit, they cannot sync large
+     * data.
+     */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -374,7 +377,7 @@ class AdoptionDraftTest {
     }
 
     @Test
-    void whatZooKeeperDoesWithoutAKeyIsTakenOver() throws IOException {
+    void zooKeeperDefaultsAreTakenOver() throws IOException {
         assertThat(read(AdoptionDraft.of(tutorial())).config())
                 .containsEntry("admin.enableServer", "true")
                 .containsEntry("autopurge.purgeInterval", "0")
@@ -389,7 +392,7 @@ class AdoptionDraftTest {
                 "4lw.commands.whitelist=mntr, srst | mntr",
                 "4lw.commands.whitelist=* | conf,cons,dirs,dump,envi,gtmk,hash,isro,mntr,ruok,srvr,stat,wchc,wchp,wchs"
             })
-    void valueThatASpecMayNotHaveIsReplacedByOneOfTheSameEffect(String setting, String value) throws IOException {
+    void invalidValueIsReplacedByAnEquivalentOne(String setting, String value) throws IOException {
         AdoptionDraft draft = with(setting);
 
         assertThat(read(draft).config()).containsEntry(setting.replaceFirst("=.*", ""), value);
@@ -401,7 +404,7 @@ class AdoptionDraftTest {
         "maxClientCnxn=60,       no server reads it",
         "autopurge.snapRetainCount=x, to be corrected before the push"
     })
-    void settingsThatAreNotTakenOverAreNamed(String setting, String reason) throws IOException {
+    void omittedSettingsAreListed(String setting, String reason) throws IOException {
         assertThat(with(setting).notes())
                 .filteredOn(note -> note.contains(setting.replaceFirst("=.*", "")))
                 .singleElement()
@@ -434,14 +437,14 @@ class AdoptionDraftTest {
     }
 
     @Test
-    void heapThatIsNotKnownIsAnObstacle() throws IOException {
+    void unknownHeapSizeIsAnObstacle() throws IOException {
         assertThat(started(List.of(), Map.of()).obstacles())
                 .singleElement()
                 .asString()
                 .contains("-Xmx");
     }
 
-    /** Restarted pods have only their own addresses. */
+    /** Restarted pods are reachable only at their pod IPs. */
     @ParameterizedTest
     @CsvSource({
         "'{containerPort: 2181, name: client, hostPort: 2181}', dnsConfig: {},    the hostPort 2181",
@@ -459,7 +462,7 @@ class AdoptionDraftTest {
         "runtimeClassName: own, runtimeClassName, add it to spec.podTemplate",
         "hostNetwork: false,    hostPort 9999,   add it to spec.podTemplate"
     })
-    void otherFieldsOfThePodsAreNamed(String field, String name, String advice) throws IOException {
+    void otherPodFieldsAreListed(String field, String name, String advice) throws IOException {
         AdoptionDraft draft = pods("{containerPort: 2181, name: client}, {containerPort: 9999, hostPort: 9999}", field);
 
         assertThat(draft.obstacles()).isEmpty();
@@ -470,7 +473,7 @@ class AdoptionDraftTest {
                 .contains(advice);
     }
 
-    /** The tutorial with these ports and one more field of the pods. */
+    /** The tutorial, with these ports and one more pod field. */
     private static AdoptionDraft pods(String ports, String field) throws IOException {
         return AdoptionDraft.of(found(
                 TUTORIAL.replace("{containerPort: 2181, name: client}", ports)
@@ -495,7 +498,7 @@ class AdoptionDraftTest {
                 .anyMatch(note -> note.contains("raised from 512Mi to 832Mi"));
     }
 
-    /** As the manifests of the ClickHouse operator have it: the first server has ten of twelve votes. */
+    /** Modeled on the ClickHouse operator's manifests: the first server has ten of twelve votes. */
     @Test
     void groupsAndWeightsAreTakenOver() throws IOException {
         FoundEnsemble found = tutorial();

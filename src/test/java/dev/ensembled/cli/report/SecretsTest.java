@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each secret has the text "s33d". */
+/** Each secret contains "s33d". */
 class SecretsTest {
     private final Secrets secrets = new Secrets();
 
@@ -34,7 +34,7 @@ class SecretsTest {
                 "-----BEGIN PRIVATE KEY-----\ns33d\ns33d\n-----END PRIVATE KEY-----",
                 "-----BEGIN OPENSSH PRIVATE KEY-----\ns33d that was cut off"
             })
-    void textsLoseWhatLooksLikeASecret(String text) {
+    void likelySecretsAreRedactedFromTexts(String text) {
         assertThat(secrets.text(text)).doesNotContain("s33d");
     }
 
@@ -52,7 +52,7 @@ class SecretsTest {
     }
 
     @Test
-    void objectsLoseTheValuesWherePeoplePutSecrets() throws Exception {
+    void fieldsThatOftenHoldSecretsAreRedactedFromObjects() throws Exception {
         JsonNode pod = new YAMLMapper()
                 .readTree(
                         """
@@ -85,7 +85,7 @@ class SecretsTest {
                 .doesNotContain("s33d")
                 .contains("load test", "snapCount=1000", "kafka-tls", "LOGIN", "streaming", "kafka-key")
                 .contains("https://git.example.com/config.git");
-        // A server logs its variables
+        // Servers log their environment variables
         assertThat(secrets.redactLearned("started with s33d-1234")).isEqualTo("started with " + Secrets.MASK);
     }
 

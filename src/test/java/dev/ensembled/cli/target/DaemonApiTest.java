@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class DaemonApiTest {
 
     @Test
-    void planIsRequestedOnceMoreIfTheConnectionEndsWithoutAnAnswer() throws Exception {
+    void planIsRetriedOnceIfTheConnectionClosesWithoutAResponse() throws Exception {
         AtomicInteger requests = new AtomicInteger();
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which daemon answers a command without options, in a clone and elsewhere. */
+/** Tests which target a command without options uses, inside a clone and elsewhere. */
 @Tag("integration")
 class DefaultTargetTest {
     @TempDir
@@ -35,13 +35,13 @@ class DefaultTargetTest {
     }
 
     @AfterEach
-    void end() throws IOException {
+    void stopDaemons() throws IOException {
         for (DirectoryLock lock : running) {
             lock.close();
         }
     }
 
-    /** A daemon that runs, with a repository of its own. */
+    /** Registers a running daemon with its own repository. */
     private Path daemon(String name) throws Exception {
         Path dir = root.resolve(name).resolve(".ensembled");
         running.add(DirectoryLock.take(dir));
@@ -83,7 +83,7 @@ class DefaultTargetTest {
     }
 
     @Test
-    void severalDaemonsAreNamedWithTheOptionsThatChooseThem() throws Exception {
+    void severalDaemonsAreListedWithTheOptionsThatSelectThem() throws Exception {
         Path one = daemon("one");
         Path other = daemon("other");
 
@@ -106,16 +106,16 @@ class DefaultTargetTest {
         assertThat(daemons.running()).hasSize(1);
 
         // Killed: the file is still there
-        end();
+        stopDaemons();
         assertThat(daemons.running()).isEmpty();
         assertThat(target(root, false)).isEqualTo(DefaultTarget.CLUSTER);
 
-        // Java knows no home directory of a user without an entry, as in many containers
+        // Java finds no home directory for a user without a passwd entry, as in many containers
         UserDaemons homeless = new UserDaemons(Path.of("?", ".local", "state"));
         assertThatThrownBy(() -> homeless.add(new UserDaemons.Entry(root, ""))).hasMessageContaining("XDG_STATE_HOME");
         assertThat(Path.of("?")).doesNotExist();
 
-        // The next one removes what is of no use
+        // The next daemon removes the stale entries
         running.clear();
         Path other = daemon("other");
         assertThat(daemons.registry()).isDirectoryNotContaining("glob:**damaged.json");

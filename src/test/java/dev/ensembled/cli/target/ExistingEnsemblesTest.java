@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a person learns whose rights are not enough to ask the servers. */
+/** Tests the error for a user who lacks the permissions to query the servers. */
 class ExistingEnsemblesTest {
     private static final String SET =
             "{\"metadata\": {\"namespace\": \"streaming\", \"name\": \"zk\"}, \"spec\": {\"replicas\": 2}}";
@@ -44,7 +44,7 @@ class ExistingEnsemblesTest {
     }
 
     @Test
-    void reasonWhyNoServerCouldBeAskedIsNamed() {
+    void errorSaysWhyNoServerCouldBeQueried() {
         Config config = new ConfigBuilder(Config.empty())
                 .withMasterUrl("http://127.0.0.1:" + api.getAddress().getPort())
                 .build();

@@ -73,7 +73,7 @@ class FrameTest {
                 .isEqualTo("  and 5 more notes");
     }
 
-    /** What a server is like before it serves is no failure, unless a person must act. */
+    /** The state of a server that has not served yet is not a failure, unless user action is required. */
     @Test
     void serversThatStartAreNotShownAsDownOrCrashed() {
         FirstStart start = new FirstStart();
@@ -90,7 +90,7 @@ class FrameTest {
         assertThat(start.isStarting(ID, result(starting, new Decision.Stalled(Gate.MEMBER_CRASHING, "it crashes"))))
                 .isFalse();
 
-        // Once it has served, each failure is one
+        // Once the ensemble has served, failures are shown as failures
         assertThat(start.isStarting(ID, result(Scene.of(3), new Decision.Done())))
                 .isFalse();
         assertThat(start.isStarting(ID, result(starting, down))).isFalse();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("integration")
 class IntroductionTest {
-    private static final Map<String, String> PERSON = Map.of(
+    private static final Map<String, String> GIT_IDENTITY = Map.of(
             "GIT_AUTHOR_NAME", "ann",
             "GIT_AUTHOR_EMAIL", "ann@localhost",
             "GIT_COMMITTER_NAME", "ann",
@@ -43,14 +43,14 @@ class IntroductionTest {
         ProcessBuilder shell = new ProcessBuilder("sh", "-ec", commands)
                 .directory(dir.toFile())
                 .redirectErrorStream(true);
-        shell.environment().putAll(PERSON);
+        shell.environment().putAll(GIT_IDENTITY);
         Process pasted = shell.start();
         String output = new String(pasted.getInputStream().readAllBytes(), UTF_8);
 
         assertThat(pasted.waitFor()).as(output).isZero();
         assertThat(Files.readString(dir.resolve("my-config/ensembles/production/zookeeper.yaml")))
                 .contains("maxClientCnxns: 200");
-        // The same change again would be none
+        // Repeating the same edit would change nothing
         assertThat(SampleRepository.isUntouched(repository)).isFalse();
         assertThat(of(repository, false)).contains("repository   " + repository).doesNotContain("sed");
     }

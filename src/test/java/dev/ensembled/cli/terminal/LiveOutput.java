@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What {@code ensembled local} prints for a result, for tests in other packages. */
+/** Renders a result as {@code ensembled local} prints it, for tests in other packages. */
 public final class LiveOutput {
     private LiveOutput() {}
 

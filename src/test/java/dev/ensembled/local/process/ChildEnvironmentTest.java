@@ -9,14 +9,14 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Which environment variables of the daemon a server gets, and which options. */
+/** Tests which environment variables and options a server gets from the daemon. */
 @Tag("integration")
 class ChildEnvironmentTest {
     private static final ServerCommand COMMAND = new ServerCommand(ServerClassPath.find());
 
     @Test
     void aServerInheritsWhatAJvmNeedsAndNothingElse() {
-        // The environment of this test, which Maven and its caller set.
+        // This test's own environment, as Maven and its caller set it.
         Map<String, String> environment = environment();
         assertThat(System.getenv().keySet()).anyMatch(name -> !environment.containsKey(name));
 

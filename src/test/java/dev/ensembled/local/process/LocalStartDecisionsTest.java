@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
-/** The decision table of a start, against the local platform. */
+/** Checks the local platform against the decision table for server starts. */
 class LocalStartDecisionsTest {
     private static final String TABLE = "../reconciler/src/test/resources/start-decisions.csv";
     private static final List<String> TO_JOIN = List.of("server.1=a", "server.3=permitted:observer");
@@ -25,13 +25,13 @@ class LocalStartDecisionsTest {
     Path directory;
 
     private ServerDirectory files;
-    private StartCheck entrance;
+    private StartCheck startCheck;
 
     @BeforeEach
     void provide() throws IOException {
         files = new ServerDirectory(directory);
         files.makeDirectories();
-        entrance = new StartCheck(new ServerDisk(files, new EnsembleId("streaming", "kafka"), 3), files.permit());
+        startCheck = new StartCheck(new ServerDisk(files, new EnsembleId("streaming", "kafka"), 3), files.permit());
     }
 
     @ParameterizedTest
@@ -45,10 +45,10 @@ class LocalStartDecisionsTest {
         boolean used = !row.getString(2).equals("no");
         permit(row.getString(1), used);
 
-        StartCheck.Result pass = entrance.pass(disk.equals("unreadable") || disk.equals("repaired"));
+        StartCheck.Result result = startCheck.prepareStart(disk.equals("unreadable") || disk.equals("repaired"));
 
-        assertThat(outcome(pass, used)).as(pass.reason()).isEqualTo(expected);
-        assertThat(pass.disk()).isEqualTo(differs ? Disk.FINE : Disk.valueOf(row.getString(4)));
+        assertThat(outcome(result, used)).as(result.reason()).isEqualTo(expected);
+        assertThat(result.disk()).isEqualTo(differs ? Disk.FINE : Disk.valueOf(row.getString(4)));
         assertThat(row.getString(8) != null).as("differences have a reason").isEqualTo(differs);
         boolean setsAside = expected.equals("joins") || expected.equals("bootstraps");
         assertThat(Files.exists(snapshot())).isEqualTo(hadData && !setsAside);
@@ -56,11 +56,11 @@ class LocalStartDecisionsTest {
                 .isEqualTo(hadData && setsAside);
     }
 
-    private String outcome(StartCheck.Result pass, boolean used) throws IOException {
-        if (!pass.mayStart()) {
+    private String outcome(StartCheck.Result result, boolean used) throws IOException {
+        if (!result.mayStart()) {
             return "waits";
         }
-        if (!Files.readString(entrance.disk().membership()).contains("permitted")) {
+        if (!Files.readString(startCheck.disk().membership()).contains("permitted")) {
             return "own";
         }
         if (Files.exists(files.datalog().resolve("initialize"))) {
@@ -120,9 +120,9 @@ class LocalStartDecisionsTest {
         StartPermit how = word.equals("join") ? StartPermit.JOIN : StartPermit.BOOTSTRAP;
         List<String> membership = how == StartPermit.JOIN ? TO_JOIN : TO_BOOTSTRAP;
         if (used) {
-            entrance.markPermitted(how, membership);
+            startCheck.markPermitted(how, membership);
         } else {
-            entrance.permit(how, membership);
+            startCheck.permit(how, membership);
         }
     }
 }

@@ -112,7 +112,7 @@ class LocalStoreTest {
     }
 
     @Test
-    void aSpecThatSomebodyEditedIsNoticedAndPutBack() throws Exception {
+    void manuallyEditedSpecIsDetectedAndRestored() throws Exception {
         store.accept(resource(Map.of("tickTime", "1000")), FIRST);
         Path file = dir.resolve("store/streaming.kafka.main.json");
         Files.writeString(file, Files.readString(file).replace("\"1000\"", "\"9999\""));
@@ -127,7 +127,7 @@ class LocalStoreTest {
     }
 
     @Test
-    void aFileThatCannotBeReadHoldsOnlyItsOwnEnsembleAndIsKept() throws Exception {
+    void unreadableFileBlocksOnlyItsOwnEnsembleAndIsKept() throws Exception {
         store.accept(resource(Map.of()), FIRST);
         Path broken = dir.resolve("store/streaming.broken.json");
         Files.writeString(broken, "{ not json");
@@ -140,7 +140,7 @@ class LocalStoreTest {
     }
 
     @Test
-    void anEmptyOrForeignFileIsNoEnsembleAndIsNeverReplacedByAGuess() throws Exception {
+    void emptyOrForeignFileIsNotAnEnsembleAndIsNeverOverwritten() throws Exception {
         store.accept(resource(Map.of()), FIRST);
         Path file = dir.resolve("store/streaming.kafka.main.json");
         String good = Files.readString(file);
@@ -229,7 +229,7 @@ class LocalStoreTest {
     }
 
     @Test
-    void aHistoryThatCannotBeReadIsPutAsideAndANewOneBegins() throws Exception {
+    void unreadableHistoryIsMovedAsideAndRestarted() throws Exception {
         store.accept(resource(Map.of()), FIRST);
         Path file = dir.resolve("store/streaming.kafka.main.history");
         for (String content : List.of("{ not json", "", "{\"version\":99,\"commits\":[]}", "x".repeat(1_000_000))) {

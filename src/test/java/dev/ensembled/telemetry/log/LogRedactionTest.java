@@ -47,7 +47,7 @@ class LogRedactionTest {
     }
 
     @Test
-    void exceptionOfAJsonLineHasNoSecretAndStaysOnTheLine() throws Exception {
+    void exceptionInAJsonLineIsRedactedAndStaysOnOneLine() throws Exception {
         String line = logged(
                 true, ENTRY, new IllegalStateException("refused " + SEED + "\nnext"), new JsonFormatter("MDC=fields"));
 
@@ -92,7 +92,7 @@ class LogRedactionTest {
         assertThat(ONE_LINE.format(record)).startsWith("INFO ensemble=a/b größe=5");
     }
 
-    /** The line as both handlers, console and file, write it: the filter gets the record twice. */
+    /** Formats a record after passing it through the filter twice, as the console and file handlers do. */
     private static String logged(boolean json, LogEntry entry, Throwable thrown, ExtFormatter formatter) {
         ExtLogRecord written = new ExtLogRecord(Level.INFO, "%s", FormatStyle.PRINTF, "test");
         written.setParameters(new Object[] {entry});

@@ -46,7 +46,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What a scrape shows after results of cycles. */
+/** Tests the scraped metrics after various cycle results. */
 class MetricsTest {
     private static final EnsembleId ID = new EnsembleId("streaming", "kafka");
     private static final EnsembleId OTHER = new EnsembleId("search", "solr");
@@ -63,8 +63,8 @@ class MetricsTest {
             List.of(new CycleMetrics(registry), new ProgressTracker((id, change) -> change.accept(rollouts)));
 
     @Test
-    void conditionsMembersAndRolesAreThoseOfTheLatestResult() {
-        see(DONE, List.of(member(1, Role.FOLLOWER, 0x100000002L), member(2, Role.LEADER, 0x100000005L), down(3)));
+    void conditionsMembersAndRolesReflectTheLatestResult() {
+        runCycle(DONE, List.of(member(1, Role.FOLLOWER, 0x100000002L), member(2, Role.LEADER, 0x100000005L), down(3)));
 
         assertThat(scrape())
                 .contains(
@@ -88,7 +88,7 @@ class MetricsTest {
         Map.of("SharedNode", "1.0", "SharedZone", "1.0", "SingleNode", "0.0", "TooFewVoters", "0.0")
                 .forEach((reason, value) -> {
                     placement = reason;
-                    see(DONE, List.of(member(1, Role.LEADER, 1)));
+                    runCycle(DONE, List.of(member(1, Role.LEADER, 1)));
 
                     assertThat(scrape())
                             .as(reason)
@@ -98,16 +98,16 @@ class MetricsTest {
 
     @Test
     void lagOfAMemberInAnotherEpochIsNotANumber() {
-        see(DONE, List.of(member(1, Role.FOLLOWER, 0x0ffffffffL), member(2, Role.LEADER, 0x100000000L)));
+        runCycle(DONE, List.of(member(1, Role.FOLLOWER, 0x0ffffffffL), member(2, Role.LEADER, 0x100000000L)));
 
         assertThat(scrape()).contains("ensembled_member_zxid_lag" + LABELS + ",member=\"1\"} NaN");
     }
 
     @Test
-    void anotherLeaderIsCountedAndTheRoleBeforeHasNoSeriesAnyMore() {
-        see(DONE, List.of(member(1, Role.FOLLOWER, 1), member(2, Role.LEADER, 1)));
-        see(DONE, List.of(down(1), down(2)));
-        see(DONE, List.of(member(1, Role.LEADER, 1), member(2, Role.FOLLOWER, 1)));
+    void leaderChangeIsCountedAndRemovesTheOldRoleSeries() {
+        runCycle(DONE, List.of(member(1, Role.FOLLOWER, 1), member(2, Role.LEADER, 1)));
+        runCycle(DONE, List.of(down(1), down(2)));
+        runCycle(DONE, List.of(member(1, Role.LEADER, 1), member(2, Role.FOLLOWER, 1)));
 
         assertThat(scrape())
                 .contains(
@@ -118,7 +118,7 @@ class MetricsTest {
 
     @Test
     void failedCyclesAreCountedAndKeepTheTimeOfTheLastSuccess() {
-        see(DONE, List.of());
+        runCycle(DONE, List.of());
         ReconcileResult before = latest;
         now = now.plusSeconds(100);
         latest = ReconcileResult.failed(
@@ -135,18 +135,18 @@ class MetricsTest {
     }
 
     @Test
-    void timeOfAClosedGateGrowsWhileItIsClosedAndStaysAfterwards() {
+    void gateTimeGrowsWhileClosedAndIsKeptAfterwards() {
         String gate = LABELS + ",gate=\"settle\",waits_for=\"servers\"} ";
-        see(DONE, List.of());
-        see(SETTLE, List.of());
+        runCycle(DONE, List.of());
+        runCycle(SETTLE, List.of());
         now = now.plusSeconds(60);
 
         assertThat(scrape())
                 .contains("ensembled_gate" + gate + "1.0", "ensembled_gate_closed_seconds_total" + gate + "60.0");
         now = now.minusSeconds(1);
-        see(new Decision.Stalled(Gate.SETTLE, "for long"), List.of());
+        runCycle(new Decision.Stalled(Gate.SETTLE, "for long"), List.of());
         assertThat(scrape()).contains("ensembled_gate_stalled" + gate + "1.0");
-        see(DONE, List.of());
+        runCycle(DONE, List.of());
         now = now.plusSeconds(500);
         assertThat(scrape())
                 .contains(
@@ -157,11 +157,11 @@ class MetricsTest {
 
     @Test
     void activeTimeOfARolloutAddsUpOverItsWindows() {
-        see(DONE, List.of());
+        runCycle(DONE, List.of());
         for (int day = 0; day < 3; day++) {
-            see(new Decision.Wait(Gate.WINDOW, "closed", Optional.empty()), List.of());
+            runCycle(new Decision.Wait(Gate.WINDOW, "closed", Optional.empty()), List.of());
             now = now.plus(Duration.ofHours(23)).minusSeconds(1);
-            see(new Decision.Wait(Gate.BUDGET, "used up", Optional.empty()), List.of());
+            runCycle(new Decision.Wait(Gate.BUDGET, "used up", Optional.empty()), List.of());
             now = now.plus(Duration.ofHours(1)).minusSeconds(1);
         }
 
@@ -169,25 +169,25 @@ class MetricsTest {
                 .contains(
                         "ensembled_unapplied_spec_age_seconds" + LABELS + "} 259199.0",
                         "ensembled_unapplied_spec_active_seconds" + LABELS + "} 10799.0");
-        see(DONE, List.of());
+        runCycle(DONE, List.of());
         assertThat(scrape()).contains("ensembled_unapplied_spec_active_seconds" + LABELS + "} 0.0");
     }
 
     @Test
     void memberThatIsDownIsCountedWhileAChangeWaits() {
         Decision approval = new Decision.Wait(Gate.APPROVAL, "not approved", Optional.empty());
-        see(approval, List.of(member(1, Role.LEADER, 1), down(3), down(4)));
+        runCycle(approval, List.of(member(1, Role.LEADER, 1), down(3), down(4)));
         now = now.plus(Duration.ofHours(1));
-        see(approval, List.of(member(1, Role.LEADER, 1), down(3), down(4)));
+        runCycle(approval, List.of(member(1, Role.LEADER, 1), down(3), down(4)));
         assertThat(scrape()).contains("ensembled_members_down" + LABELS + "} 1.0");
 
-        see(approval, List.of(member(1, Role.LEADER, 1), member(3, Role.FOLLOWER, 1), down(4)));
+        runCycle(approval, List.of(member(1, Role.LEADER, 1), member(3, Role.FOLLOWER, 1), down(4)));
         assertThat(scrape()).contains("ensembled_members_down" + LABELS + "} 0.0");
     }
 
     @Test
     void conditionThatIsUnknownIsNotANumber() {
-        see(DONE, List.of());
+        runCycle(DONE, List.of());
 
         assertThat(scrape()).contains("ensembled_ensemble_condition" + LABELS + ",type=\"Available\"} NaN");
     }
@@ -197,17 +197,17 @@ class MetricsTest {
         Member first = member(1, Role.FOLLOWER, 1);
         Step restart =
                 new MemberStep.Restart(1, first.instance().orElseThrow(), false, List.of(RestartReason.CONFIG_CHANGED));
-        see(DONE, List.of(first, member(2, Role.LEADER, 1)));
-        see(act(restart), new Outcome.Applied(), List.of(first, member(2, Role.LEADER, 1)));
-        see(SETTLE, List.of(new Member(1, Optional.empty(), new Server.Down("no pod"), Optional.empty())));
-        see(SETTLE, List.of(next(new Server.Down("refused"), false)));
-        see(SETTLE, List.of(next(serving(Role.FOLLOWER, 1), false)));
-        see(SETTLE, List.of(next(serving(Role.FOLLOWER, 1), true)));
-        see(
+        runCycle(DONE, List.of(first, member(2, Role.LEADER, 1)));
+        runCycle(act(restart), new Outcome.Applied(), List.of(first, member(2, Role.LEADER, 1)));
+        runCycle(SETTLE, List.of(new Member(1, Optional.empty(), new Server.Down("no pod"), Optional.empty())));
+        runCycle(SETTLE, List.of(next(new Server.Down("refused"), false)));
+        runCycle(SETTLE, List.of(next(serving(Role.FOLLOWER, 1), false)));
+        runCycle(SETTLE, List.of(next(serving(Role.FOLLOWER, 1), true)));
+        runCycle(
                 act(new DataStep.RunSanityTest(1, 2, "x")),
                 new Outcome.Applied(),
                 List.of(next(serving(Role.FOLLOWER, 1), true)));
-        see(DONE, List.of(next(serving(Role.FOLLOWER, 1), true)));
+        runCycle(DONE, List.of(next(serving(Role.FOLLOWER, 1), true)));
 
         String sum = "ensembled_restart_seconds_sum{phase=";
         assertThat(scrape())
@@ -226,11 +226,11 @@ class MetricsTest {
 
     @Test
     void newestBackupAndFailuresSinceThenAreShown() {
-        see(DONE, List.of());
+        runCycle(DONE, List.of());
         assertThat(scrape()).noneMatch(line -> line.contains("ensembled_backup"));
         Backup newest = new Backup(START.toString(), "1", 12L, 4096L, 9L, "3.9.5", null);
         backup = new BackupStatus(List.of(newest), null, new Failed(START.toString(), "full", 2), null);
-        see(DONE, List.of());
+        runCycle(DONE, List.of());
 
         assertThat(scrape())
                 .contains(
@@ -241,14 +241,14 @@ class MetricsTest {
                         "ensembled_backup_failures" + LABELS + "} 2.0",
                         "ensembled_backup_overdue" + LABELS + "} 0.0");
         backup = null;
-        see(DONE, List.of());
+        runCycle(DONE, List.of());
         assertThat(scrape()).noneMatch(line -> line.startsWith("ensembled_backup"));
     }
 
     @Test
     void restoredObjectsAreCountedByKind() {
-        see(DONE, List.of());
-        see(
+        runCycle(DONE, List.of());
+        runCycle(
                 act(new EnsembleStep.Apply(
                         List.of(
                                 new ObjectState("Service", "kafka", ObjectState.State.DRIFTED, List.of("x"), "kubectl"),
@@ -265,19 +265,19 @@ class MetricsTest {
     }
 
     @Test
-    void ensembleThatIsGoneTakesItsSeriesAlongAndNoOther() {
-        see(DONE, List.of(member(1, Role.LEADER, 1)));
+    void removingAnEnsembleRemovesOnlyItsOwnSeries() {
+        runCycle(DONE, List.of(member(1, Role.LEADER, 1)));
         listeners.forEach(listener -> listener.seen(OTHER, latest));
         listeners.forEach(listener -> listener.gone(ID));
         List<String> before = series();
 
-        // When the ensemble had everything that has series: roles, another leader, gates, steps, a rollout, a repair
-        anotherLeaderIsCountedAndTheRoleBeforeHasNoSeriesAnyMore();
-        timeOfAClosedGateGrowsWhileItIsClosedAndStaysAfterwards();
+        // Produce every kind of series: roles, a leader change, gates, steps, a rollout and a drift repair
+        leaderChangeIsCountedAndRemovesTheOldRoleSeries();
+        gateTimeGrowsWhileClosedAndIsKeptAfterwards();
         phasesOfARestartAreMeasuredFromItsStep();
         restoredObjectsAreCountedByKind();
         backup = BackupStatus.NONE;
-        see(DONE, List.of());
+        runCycle(DONE, List.of());
         assertThat(series()).hasSizeGreaterThan(before.size() + 20);
         listeners.forEach(listener -> listener.gone(ID));
 
@@ -297,11 +297,11 @@ class MetricsTest {
     private BackupStatus backup;
     private String placement = "TooFewVoters";
 
-    private void see(Decision decision, List<Member> members) {
-        see(decision, null, members);
+    private void runCycle(Decision decision, List<Member> members) {
+        runCycle(decision, null, members);
     }
 
-    private void see(Decision decision, Outcome outcome, List<Member> members) {
+    private void runCycle(Decision decision, Outcome outcome, List<Member> members) {
         now = now.plusSeconds(1);
         boolean stalled = decision instanceof Decision.Stalled;
         EnsembleStatus status = StatusSketch.reconciled()
@@ -371,7 +371,7 @@ class MetricsTest {
         return new Server.Serving(role, zxid, THREE, 0, 0, 0, 0, START, "3.9.5", Map.of());
     }
 
-    /** Shows the time of the test. */
+    /** A clock that returns the test's current time. */
     private final class StoppedClock extends java.time.Clock {
         @Override
         public ZoneId getZone() {

@@ -28,7 +28,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a receiver gets when something is wrong, from the observations of cycles and the status that is reported for them. */
+/** Tests which notifications are sent for problems, starting from the cycles' observations and reported status. */
 class NotifiedTroubleTest {
     private static final Duration CYCLE = Duration.ofSeconds(15);
     private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -48,15 +48,15 @@ class NotifiedTroubleTest {
     @BeforeEach
     void startSettled() {
         restartDaemon();
-        see(healthy(), DONE, CYCLE);
+        runCycles(healthy(), DONE, CYCLE);
     }
 
     @Test
     void memberThatIsDownIsReportedWhicheverGateIsClosed() {
         generation++;
-        see(healthy(), APPROVAL, MINUTE);
-        see(crashed(), APPROVAL, MINUTE);
-        see(healthy(), APPROVAL, CYCLE);
+        runCycles(healthy(), APPROVAL, MINUTE);
+        runCycles(crashed(), APPROVAL, MINUTE);
+        runCycles(healthy(), APPROVAL, CYCLE);
 
         assertThat(texts())
                 .containsExactly(
@@ -68,13 +68,13 @@ class NotifiedTroubleTest {
     @Test
     void rejectedChangeAndMemberThatIsDownAreEachReportedOnce() {
         Decision refused = new Decision.Refused("no downgrade");
-        see(rejected(healthy()), refused, MINUTE);
-        see(rejected(crashed()), DOWN, MINUTE);
-        see(rejected(crashed()), CRASHING, MINUTE);
-        see(rejected(healthy()), refused, MINUTE);
+        runCycles(rejected(healthy()), refused, MINUTE);
+        runCycles(rejected(crashed()), DOWN, MINUTE);
+        runCycles(rejected(crashed()), CRASHING, MINUTE);
+        runCycles(rejected(healthy()), refused, MINUTE);
         restartDaemon();
         generation++;
-        see(healthy(), DONE, CYCLE);
+        runCycles(healthy(), DONE, CYCLE);
 
         assertThat(texts())
                 .containsExactly(
@@ -87,10 +87,10 @@ class NotifiedTroubleTest {
     }
 
     @Test
-    void decisionIsAskedForOnceAlthoughOtherGatesCloseInBetween() {
+    void decisionIsRequestedOnceEvenIfOtherGatesCloseInBetween() {
         for (int round = 0; round < 3; round++) {
-            see(healthy(), APPROVAL, MINUTE);
-            see(crashed(), DOWN, CYCLE);
+            runCycles(healthy(), APPROVAL, MINUTE);
+            runCycles(crashed(), DOWN, CYCLE);
         }
 
         assertThat(types()).containsExactly("rollout.waiting");
@@ -102,11 +102,11 @@ class NotifiedTroubleTest {
         Decision restart = Rollout.next(outdated.desired(), outdated.observed(), Scene.NOW);
         int member = restart.act().orElseThrow().step().affectedMember().orElseThrow();
         Scene starting = healthy().member(member).uid("next").starting().scene();
-        see(outdated, restart, CYCLE);
+        runCycles(outdated, restart, CYCLE);
 
-        see(starting, DOWN, Scene.PROGRESS_DEADLINE);
+        runCycles(starting, DOWN, Scene.PROGRESS_DEADLINE);
         assertThat(types()).isEmpty();
-        see(starting, DOWN, MINUTE);
+        runCycles(starting, DOWN, MINUTE);
         assertThat(types()).containsExactly("ensemble.degraded");
     }
 
@@ -116,22 +116,22 @@ class NotifiedTroubleTest {
         blocked.place(4).withoutInstance();
         blocked.place(5).withoutInstance();
 
-        see(blocked, APPROVAL, Duration.ofHours(1));
+        runCycles(blocked, APPROVAL, Duration.ofHours(1));
 
         assertThat(types()).containsExactly("rollout.waiting");
     }
 
     @Test
     void lossOfTheQuorumIsReportedAlthoughTheEnsembleIsDegradedAlready() {
-        see(crashed(), DOWN, MINUTE);
-        see(healthy().ledByNobody().member(2).crashed().scene(), DOWN, MINUTE);
+        runCycles(crashed(), DOWN, MINUTE);
+        runCycles(healthy().ledByNobody().member(2).crashed().scene(), DOWN, MINUTE);
 
         assertThat(texts()).hasSize(2).last().asString().startsWith("degraded: 0 of 3 members are serving; no leader");
     }
 
     @Test
-    void leaderThatCannotBeReadIsNoLossOfTheLeader() {
-        see(healthy().member(1).unknown().scene(), waitsAt(Gate.UNKNOWN_MEMBER), MINUTE);
+    void unreadableLeaderIsNotReportedAsLost() {
+        runCycles(healthy().member(1).unknown().scene(), waitsAt(Gate.UNKNOWN_MEMBER), MINUTE);
 
         assertThat(texts()).containsExactly("degraded: member 1 is not healthy (unknown)");
     }
@@ -139,17 +139,17 @@ class NotifiedTroubleTest {
     @Test
     void serverThatCrashesAtEachStartIsReportedOnce() {
         for (int restart = 0; restart < 10; restart++) {
-            see(crashed(), CRASHING, MINUTE);
-            see(healthy().member(2).starting().scene(), DOWN, CYCLE);
+            runCycles(crashed(), CRASHING, MINUTE);
+            runCycles(healthy().member(2).starting().scene(), DOWN, CYCLE);
         }
         assertThat(types()).containsExactly("rollout.stalled", "ensemble.degraded");
 
-        see(healthy(), DONE, CYCLE);
+        runCycles(healthy(), DONE, CYCLE);
         assertThat(types()).endsWith("ensemble.healthy", "rollout.resumed").hasSize(4);
     }
 
     @Test
-    void serverThatServesBetweenItsCrashesGetsItsAllClearWhenItHasStayedUp() {
+    void flappingServerRecoversOnlyAfterStayingUp() {
         crashAndServe(10);
         assertThat(types())
                 .containsExactly(
@@ -160,29 +160,29 @@ class NotifiedTroubleTest {
                         "rollout.stalled",
                         "ensemble.degraded");
 
-        see(healthy(), DONE, Duration.ofMinutes(10));
+        runCycles(healthy(), DONE, Duration.ofMinutes(10));
         assertThat(types()).endsWith("ensemble.healthy", "rollout.resumed").hasSize(8);
     }
 
     @Test
-    void pushThatEndsACrashLoopGetsItsAllClearAtOnce() {
+    void pushThatFixesACrashLoopReportsRecoveryImmediately() {
         crashAndServe(3);
         sent.clear();
 
         generation++;
-        see(crashed(), DOWN, CYCLE);
-        see(healthy(), DONE, CYCLE);
+        runCycles(crashed(), DOWN, CYCLE);
+        runCycles(healthy(), DONE, CYCLE);
 
         assertThat(types()).containsExactly("ensemble.healthy", "rollout.resumed");
     }
 
     @Test
-    void allClearComesAlthoughTheTroubleEndedWhileTheDaemonRestarted() {
-        see(crashed(), CRASHING, MINUTE);
+    void recoveryDuringADaemonRestartIsStillReported() {
+        runCycles(crashed(), CRASHING, MINUTE);
         sent.clear();
 
         restartDaemon();
-        see(healthy(), DONE, MINUTE);
+        runCycles(healthy(), DONE, MINUTE);
 
         assertThat(texts()).containsExactly("healthy again after 60 s", "no longer stalled (member-crashing)");
     }
@@ -192,52 +192,52 @@ class NotifiedTroubleTest {
         Scene none = healthy();
         List.of(1, 2, 3).forEach(id -> none.member(id).withoutInstance());
         status = status.stopped(true);
-        see(none.spec(spec -> spec.stopped(true)), new Decision.Done(true), Duration.ofHours(1));
+        runCycles(none.spec(spec -> spec.stopped(true)), new Decision.Done(true), Duration.ofHours(1));
         restartDaemon();
-        see(none, new Decision.Done(true), MINUTE);
+        runCycles(none, new Decision.Done(true), MINUTE);
 
         status = status.stopped(false);
         generation++;
-        see(none.spec(spec -> spec.stopped(false)), DOWN, Scene.PROGRESS_DEADLINE);
+        runCycles(none.spec(spec -> spec.stopped(false)), DOWN, Scene.PROGRESS_DEADLINE);
         assertThat(types()).isEmpty();
 
-        see(none, DOWN, MINUTE);
+        runCycles(none, DOWN, MINUTE);
         assertThat(types()).containsExactly("ensemble.degraded");
     }
 
     @Test
     void degradedEnsembleThatIsStoppedIsHealthyOnlyAfterItsStart() {
-        see(crashed(), DOWN, MINUTE);
+        runCycles(crashed(), DOWN, MINUTE);
         Scene none = healthy();
         List.of(1, 2, 3).forEach(id -> none.member(id).withoutInstance());
         status = status.stopped(true);
-        see(none.spec(spec -> spec.stopped(true)), new Decision.Done(true), MINUTE);
+        runCycles(none.spec(spec -> spec.stopped(true)), new Decision.Done(true), MINUTE);
         status = status.stopped(false);
-        see(none.spec(spec -> spec.stopped(false)), DOWN, MINUTE);
+        runCycles(none.spec(spec -> spec.stopped(false)), DOWN, MINUTE);
         assertThat(types()).containsExactly("ensemble.degraded");
 
-        see(healthy(), DONE, CYCLE);
+        runCycles(healthy(), DONE, CYCLE);
         assertThat(types()).containsExactly("ensemble.degraded", "ensemble.healthy");
     }
 
     @Test
-    void restartOfTheDaemonBesideAHealthyEnsembleSendsNothing() {
+    void daemonRestartSendsNothingForAHealthyEnsemble() {
         restartDaemon();
-        see(healthy(), DONE, MINUTE);
+        runCycles(healthy(), DONE, MINUTE);
 
         assertThat(sent).isEmpty();
     }
 
     @Test
     void cyclesThatKeepFailingAreReportedWithTheMemberThatDiesMeanwhile() {
-        fail(healthy(), CYCLE);
-        see(healthy(), DONE, CYCLE);
+        failCycles(healthy(), CYCLE);
+        runCycles(healthy(), DONE, CYCLE);
         assertThat(sent).isEmpty();
 
-        fail(healthy(), Duration.ofMinutes(5));
-        fail(crashed(), MINUTE);
+        failCycles(healthy(), Duration.ofMinutes(5));
+        failCycles(crashed(), MINUTE);
         restartDaemon();
-        see(healthy(), DONE, CYCLE);
+        runCycles(healthy(), DONE, CYCLE);
 
         assertThat(types())
                 .containsExactly("reconcile.failing", "ensemble.degraded", "reconcile.recovered", "ensemble.healthy");
@@ -247,34 +247,34 @@ class NotifiedTroubleTest {
     @Test
     void findingIsNotClearedWhileItsMemberIsDown() {
         diskIsSlow = true;
-        see(healthy(), DONE, MINUTE);
+        runCycles(healthy(), DONE, MINUTE);
         diskIsSlow = false;
-        see(crashed(), DOWN, CYCLE);
+        runCycles(crashed(), DOWN, CYCLE);
         diskIsSlow = true;
-        see(healthy(), DONE, MINUTE);
+        runCycles(healthy(), DONE, MINUTE);
         diskIsSlow = false;
-        see(healthy(), DONE, MINUTE);
+        runCycles(healthy(), DONE, MINUTE);
 
         assertThat(texts()).containsExactly("member 2: fsync takes 13 s", "DiskSlow cleared after 135 s");
     }
 
     @Test
-    void restartedDaemonRepeatsAFindingOnceOrSendsItsAllClear() {
+    void restartedDaemonRepeatsAFindingOnceOrReportsItCleared() {
         diskIsSlow = true;
-        see(healthy(), DONE, MINUTE);
+        runCycles(healthy(), DONE, MINUTE);
         restartDaemon();
-        see(healthy(), DONE, MINUTE);
+        runCycles(healthy(), DONE, MINUTE);
         restartDaemon();
         diskIsSlow = false;
-        see(healthy(), DONE, MINUTE);
+        runCycles(healthy(), DONE, MINUTE);
 
         assertThat(types()).containsExactly("disk.slow", "disk.slow", "finding.cleared");
     }
 
     private void crashAndServe(int times) {
         for (int restart = 0; restart < times; restart++) {
-            see(crashed(), CRASHING, MINUTE);
-            see(healthy(), DONE, MINUTE);
+            runCycles(crashed(), CRASHING, MINUTE);
+            runCycles(healthy(), DONE, MINUTE);
         }
     }
 
@@ -306,20 +306,21 @@ class NotifiedTroubleTest {
         latest = Optional.empty();
     }
 
-    private void see(Scene scene, Decision decision, Duration time) {
+    private void runCycles(Scene scene, Decision decision, Duration time) {
         for (Instant end = now.plus(time); now.isBefore(end); now = now.plus(CYCLE)) {
-            tell(ReconcileResult.of(result(scene, decision), now, Duration.ZERO));
+            publish(ReconcileResult.of(result(scene, decision), now, Duration.ZERO));
         }
     }
 
-    private void fail(Scene scene, Duration time) {
+    private void failCycles(Scene scene, Duration time) {
         Decision held = waitsAt(Gate.CYCLE_FAILED);
         for (Instant end = now.plus(time); now.isBefore(end); now = now.plus(CYCLE)) {
-            tell(ReconcileResult.failed(latest, Optional.of(result(scene, held)), held.reason(), now, Duration.ZERO));
+            publish(ReconcileResult.failed(
+                    latest, Optional.of(result(scene, held)), held.reason(), now, Duration.ZERO));
         }
     }
 
-    private void tell(ReconcileResult result) {
+    private void publish(ReconcileResult result) {
         latest = Optional.of(result);
         tracker.seen(Scene.ID, result);
     }

@@ -46,11 +46,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Receivers that work, and receivers that fail in each way that a server can fail. */
+/** Tests delivery to working receivers, and to receivers that fail in various ways. */
 class NotifierTest {
     private static final String KEY = "0123456789abcdef-key";
     private static final Duration TIMEOUT = Duration.ofMillis(500);
-    private static final Duration OLDEST = Duration.ofHours(1);
+    private static final Duration MAX_AGE = Duration.ofHours(1);
 
     @TempDir
     Path directory;
@@ -84,7 +84,7 @@ class NotifierTest {
     }
 
     @AfterEach
-    void end() {
+    void tearDown() {
         if (notifier != null) {
             notifier.close();
         }
@@ -126,7 +126,7 @@ class NotifierTest {
         return "http://127.0.0.1:" + server.getAddress().getPort() + "/hook";
     }
 
-    /** The answer to the next request; without one, a request succeeds. */
+    /** Sets the response to the next request. By default, a request succeeds. */
     private void answer(Answer next) {
         synchronized (answers) {
             answers.add(next);
@@ -134,13 +134,13 @@ class NotifierTest {
     }
 
     private void notify(Receiver... receivers) {
-        notify(OLDEST, receivers);
+        notify(MAX_AGE, receivers);
     }
 
-    private void notify(Duration oldest, Receiver... receivers) {
+    private void notify(Duration maxAge, Receiver... receivers) {
         ExponentialBackoff backoff =
                 new ExponentialBackoff(Duration.ofMillis(20), Duration.ofMillis(100), new Random(1));
-        notifier = new Notifier(List.of(receivers), "prod", TIMEOUT, backoff, oldest, Clock.systemUTC());
+        notifier = new Notifier(List.of(receivers), "prod", TIMEOUT, backoff, maxAge, Clock.systemUTC());
     }
 
     private static Notification notification(String text) {
@@ -206,7 +206,7 @@ class NotifierTest {
         assertThat(event.path("data").path("text").asText()).isEqualTo("it waits");
     }
 
-    /** Mattermost, which accepts the same, links mentions and Markdown in plain text. */
+    /** Mattermost accepts the same format, and interprets mentions and Markdown in plain text. */
     @ParameterizedTest
     @CsvSource({
         "<!channel> a & b, &lt;!channel&gt; a &amp; b",
@@ -221,9 +221,9 @@ class NotifierTest {
                 .isEqualTo("[error] streaming/kafka: " + expected + " (commit c0ffee)");
     }
 
-    /** As the specification of CloudEvents requires it. */
+    /** Required by the CloudEvents specification. */
     @Test
-    void receiverOfCloudEventsThatIsGoneGetsNothingUntilItHasAnotherAddress() throws Exception {
+    void goneCloudEventsReceiverGetsNothingUntilItsUrlChanges() throws Exception {
         Receiver receiver = receiver(Receiver.Type.CLOUDEVENTS, url());
         notify(receiver);
         answer(exchange -> exchange.sendResponseHeaders(410, -1));
@@ -261,14 +261,14 @@ class NotifierTest {
 
     @ParameterizedTest
     @MethodSource("failures")
-    void requestThatFailsIsRepeatedWithTheSameId(Answer failure) throws Exception {
+    void failedRequestIsRetriedWithTheSameId(Answer failure) throws Exception {
         notify(receiver(Receiver.Type.WEBHOOK, url()));
         answer(failure);
 
         notifier.send(notification("first"));
         notifier.send(notification("second"));
 
-        // The notification is repeated until it is delivered, and the next one follows
+        // The notification is retried until it is delivered, and then the next one is sent
         Received failed = next();
         Received repeated = next();
         assertThat(repeated.json()).isEqualTo(failed.json());
@@ -276,11 +276,11 @@ class NotifierTest {
         assertThat(received.poll(200, TimeUnit.MILLISECONDS)).isNull();
     }
 
-    /** Also by the next notification, if the first one has become too old. */
+    /** Retry-After also delays the next notification if the first one has expired. */
     @ParameterizedTest
     @CsvSource({"false, false", "true, false", "false, true"})
-    void receiverThatWantsToBeLeftAloneIs(boolean date, boolean tooOld) throws Exception {
-        notify(tooOld ? Duration.ofMillis(1) : OLDEST, receiver(Receiver.Type.WEBHOOK, url()));
+    void retryAfterIsRespected(boolean date, boolean tooOld) throws Exception {
+        notify(tooOld ? Duration.ofMillis(1) : MAX_AGE, receiver(Receiver.Type.WEBHOOK, url()));
         answer(exchange -> {
             String time = DateTimeFormatter.RFC_1123_DATE_TIME.format(
                     Instant.now().plusSeconds(3).atOffset(ZoneOffset.UTC));
@@ -297,7 +297,7 @@ class NotifierTest {
     }
 
     @Test
-    void refusedNotificationIsNotRepeated() throws Exception {
+    void rejectedNotificationIsNotRetried() throws Exception {
         notify(receiver(Receiver.Type.WEBHOOK, url()));
         answer(exchange -> exchange.sendResponseHeaders(400, -1));
 
@@ -310,7 +310,7 @@ class NotifierTest {
     }
 
     @Test
-    void endlessAnswerIsNotRead() throws Exception {
+    void endlessResponseBodyIsNotRead() throws Exception {
         notify(receiver(Receiver.Type.WEBHOOK, url()));
         answer(exchange -> {
             exchange.sendResponseHeaders(200, 0);
@@ -329,7 +329,7 @@ class NotifierTest {
     }
 
     @Test
-    void receiverThatIsAwayGetsTheNotificationWhenItIsBack() throws Exception {
+    void unreachableReceiverGetsTheNotificationWhenItReturns() throws Exception {
         int port = server.getAddress().getPort();
         Receiver receiver = receiver(Receiver.Type.WEBHOOK, url());
         server.stop(0);
@@ -364,7 +364,7 @@ class NotifierTest {
     }
 
     @Test
-    void newestNotificationsWaitWhenThereAreTooMany() throws Exception {
+    void fullQueueKeepsTheNewestNotifications() throws Exception {
         int port = server.getAddress().getPort();
         Receiver receiver = receiver(Receiver.Type.WEBHOOK, url());
         server.stop(0);
@@ -396,7 +396,7 @@ class NotifierTest {
     }
 
     @Test
-    void urlThatIsWrittenLaterIsUsedAndIsRemovedFromTexts() throws Exception {
+    void urlThatIsWrittenLaterIsUsedAndRedacted() throws Exception {
         Receiver receiver = receiver(Receiver.Type.WEBHOOK, url());
         Files.delete(receiver.credentials().resolve("url"));
         notify(receiver);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** From the mounted file to the receivers of notifications. */
+/** Tests parsing of the mounted receivers file. */
 class ReceiversFileTest {
     @TempDir
     Path directory;
@@ -52,7 +52,7 @@ class ReceiversFileTest {
     }
 
     @Test
-    void withoutTheSettingThereAreNone() {
+    void noReceiversWithoutTheSetting() {
         assertThat(ReceiversFile.of(Optional.empty())).isEmpty();
         assertThat(ReceiversFile.of(Optional.of(Path.of("")))).isEmpty();
     }
@@ -73,7 +73,7 @@ class ReceiversFileTest {
             'name: ops'                                           | no list; expected a list of receivers, each with name and type
             '- [ops]'                                             | expected a mapping with name and type
             """)
-    void invalidFileIsRefusedWithWhereAndWhatIsExpected(String text, String message) {
+    void invalidFileIsRejectedWithPositionAndExpectedValue(String text, String message) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> read(text))
                 .withMessageStartingWith("the file of ENSEMBLED_NOTIFICATIONS, ")

@@ -42,7 +42,7 @@ class RolloutNotificationsTest {
     }
 
     @Test
-    void rolloutThatStallsIsReportedFromItsBeginningToItsEnd() {
+    void stalledRolloutIsReportedFromStartToFinish() {
         notifications.rolloutBegan(KAFKA, Instant.EPOCH, false);
         notifications.gateClosed(KAFKA, gate(Gate.MEMBER_DOWN, false), Optional.empty());
         notifications.stalled(KAFKA, gate(Gate.MEMBER_CRASHING, true));
@@ -82,7 +82,7 @@ class RolloutNotificationsTest {
     }
 
     @Test
-    void receiverGetsItsEnsemblesFromItsSeverityOn() {
+    void receiverFiltersByEnsembleAndMinimumSeverity() {
         notifications.rolloutBegan(KAFKA, Instant.EPOCH, false);
         notifications.degraded(KAFKA, "no leader");
         Notification info = sent.get(0);

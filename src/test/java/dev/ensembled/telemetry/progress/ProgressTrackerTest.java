@@ -43,20 +43,20 @@ class ProgressTrackerTest {
 
     @Test
     void settledEnsembleCausesNoChange() {
-        see(new Decision.Done(), 0, null);
-        see(new Decision.Done(), 0, null);
+        runCycle(new Decision.Done(), 0, null);
+        runCycle(new Decision.Done(), 0, null);
 
         assertThat(changes).isEmpty();
     }
 
     @Test
-    void rolloutIsReportedFromItsBeginningToItsEnd() {
-        see(new Decision.Done(), 0, null);
+    void rolloutIsReportedFromStartToFinish() {
+        runCycle(new Decision.Done(), 0, null);
 
-        see(new Decision.Act(RESTART, "why"), 1, new Outcome.Applied());
-        see(SETTLE, 0, null);
-        see(SETTLE, 0, null);
-        see(new Decision.Done(), 0, null);
+        runCycle(new Decision.Act(RESTART, "why"), 1, new Outcome.Applied());
+        runCycle(SETTLE, 0, null);
+        runCycle(SETTLE, 0, null);
+        runCycle(new Decision.Done(), 0, null);
 
         assertThat(changes)
                 .containsExactly(
@@ -65,9 +65,9 @@ class ProgressTrackerTest {
 
     @Test
     void stepThatIsBlockedAgainIsReportedOnce() {
-        see(new Decision.Act(RESTART, "why"), 1, new Outcome.Blocked(Gate.BUDGET, "1 of 1 disrupted"));
-        see(new Decision.Act(RESTART, "why"), 1, new Outcome.Blocked(Gate.BUDGET, "again"));
-        see(new Decision.Act(RESTART, "why"), 1, new Outcome.Applied());
+        runCycle(new Decision.Act(RESTART, "why"), 1, new Outcome.Blocked(Gate.BUDGET, "1 of 1 disrupted"));
+        runCycle(new Decision.Act(RESTART, "why"), 1, new Outcome.Blocked(Gate.BUDGET, "again"));
+        runCycle(new Decision.Act(RESTART, "why"), 1, new Outcome.Applied());
 
         assertThat(changes)
                 .containsExactly(
@@ -81,23 +81,23 @@ class ProgressTrackerTest {
 
     @Test
     void waitThatBecomesAStallIsAChange() {
-        see(new Decision.Done(), 0, null);
-        see(new Decision.Wait(Gate.MEMBER_CRASHING, "restarts", Optional.empty()), 0, null);
-        see(new Decision.Stalled(Gate.MEMBER_CRASHING, "needs a person"), 0, null);
-        see(new Decision.Stalled(Gate.MEMBER_CRASHING, "still"), 0, null);
+        runCycle(new Decision.Done(), 0, null);
+        runCycle(new Decision.Wait(Gate.MEMBER_CRASHING, "restarts", Optional.empty()), 0, null);
+        runCycle(new Decision.Stalled(Gate.MEMBER_CRASHING, "needs a person"), 0, null);
+        runCycle(new Decision.Stalled(Gate.MEMBER_CRASHING, "still"), 0, null);
 
         assertThat(changes).containsExactly("closed member-crashing", "closed member-crashing stalled");
     }
 
     @Test
-    void anotherLeaderIsReportedAndCountedInItsRollout() {
+    void leaderChangeIsReportedAndCountedInItsRollout() {
         leader = 3;
-        see(new Decision.Done(), 0, null);
+        runCycle(new Decision.Done(), 0, null);
         leader = 1;
-        see(new Decision.Done(), 0, null);
-        see(new Decision.Act(RESTART, "why"), 1, new Outcome.Applied());
+        runCycle(new Decision.Done(), 0, null);
+        runCycle(new Decision.Act(RESTART, "why"), 1, new Outcome.Applied());
         leader = 2;
-        see(new Decision.Done(), 0, null);
+        runCycle(new Decision.Done(), 0, null);
 
         assertThat(changes)
                 .containsExactly(
@@ -105,16 +105,16 @@ class ProgressTrackerTest {
     }
 
     @Test
-    void troubleOfASettledEnsembleIsReportedWhenItLastsAndWhenItEnds() {
-        see(new Decision.Done(), 0, null);
+    void lastingProblemOfASettledEnsembleAndItsRecoveryAreReported() {
+        runCycle(new Decision.Done(), 0, null);
         Decision down = new Decision.Wait(Gate.MEMBER_DOWN, "member 1 is down", Optional.empty());
-        see(down, 0, null);
-        see(new Decision.Done(), 0, null);
-        see(down, 0, null);
+        runCycle(down, 0, null);
+        runCycle(new Decision.Done(), 0, null);
+        runCycle(down, 0, null);
         now = now.plusSeconds(60);
-        see(down, 0, null);
-        see(down, 0, null);
-        see(new Decision.Done(), 0, null);
+        runCycle(down, 0, null);
+        runCycle(down, 0, null);
+        runCycle(new Decision.Done(), 0, null);
 
         assertThat(changes)
                 .containsExactly(
@@ -129,14 +129,14 @@ class ProgressTrackerTest {
     @Test
     void removedEnsembleIsReportedOnceAndOnlyIfItWasKnown() {
         tracker.gone(ID);
-        see(new Decision.Done(), 0, null);
+        runCycle(new Decision.Done(), 0, null);
         tracker.gone(ID);
         tracker.gone(ID);
 
         assertThat(changes).containsExactly("removed");
     }
 
-    private void see(Decision decision, int outdated, Outcome outcome) {
+    private void runCycle(Decision decision, int outdated, Outcome outcome) {
         now = now.plusSeconds(1);
         EnsembleStatus status = StatusSketch.reconciled()
                 .conditions(new Condition("Stalled", stalled(decision) ? "True" : "False", "", "", null, null))
@@ -165,7 +165,7 @@ class ProgressTrackerTest {
         return decision.getClass() == Decision.Stalled.class;
     }
 
-    /** Writes each change down. */
+    /** Records each change as a line of text. */
     private final class Recorder implements ProgressListener {
         @Override
         public void rolloutBegan(Subject subject, Instant at, boolean foundInProgress) {

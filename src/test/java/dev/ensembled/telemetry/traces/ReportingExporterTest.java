@@ -41,7 +41,7 @@ class ReportingExporterTest {
     }
 
     @AfterEach
-    void end() {
+    void tearDown() {
         logger.removeHandler(handler);
     }
 

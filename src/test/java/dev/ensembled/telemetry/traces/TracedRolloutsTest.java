@@ -32,7 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Which spans have ended after changes of a rollout, as the real library exports them. */
+/** Tests which spans the real OpenTelemetry SDK exports for the changes of a rollout. */
 class TracedRolloutsTest {
     private static final Subject KAFKA = new Subject(new EnsembleId("streaming", "kafka"), Optional.of("c0ffee"));
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
@@ -48,7 +48,7 @@ class TracedRolloutsTest {
             () -> {});
 
     @Test
-    void restartLastsUntilTheMemberHasProvenThatItIsBack() {
+    void restartSpanLastsUntilTheSanityTestPasses() {
         rollouts.rolloutBegan(KAFKA, START, false);
         rollouts.stepTried(KAFKA, restart(1, new Outcome.Applied()), Optional.of("follower"));
         rollouts.restartReached(KAFKA, 2, RestartPhase.SERVING, Duration.ofSeconds(4));
@@ -66,7 +66,7 @@ class TracedRolloutsTest {
     }
 
     @Test
-    void gateThatWasClosedBeforeTheRolloutHoldsItFromItsBeginning() {
+    void gateClosedBeforeTheRolloutGetsASpanFromItsStart() {
         rollouts.gateClosed(KAFKA, closed(Gate.MEMBER_DOWN, false, -50), Optional.empty());
         rollouts.rolloutBegan(KAFKA, START, false);
         rollouts.gateClosed(KAFKA, closed(Gate.SETTLE, false, 3), Optional.of(closed(Gate.MEMBER_DOWN, false, -50)));
@@ -102,8 +102,8 @@ class TracedRolloutsTest {
     }
 
     @Test
-    void allSpansEndWhenTheEnsembleIsRemovedOrTheProcessEnds() {
-        begunAndHeld(KAFKA);
+    void allSpansEndWhenTheEnsembleIsRemovedOrTheProcessExits() {
+        startBlockedRollout(KAFKA);
         rollouts.removed(KAFKA.ensemble());
         assertThat(exported.lines())
                 .containsExactly("gate member-down 2-100", "RestartingMember 1-100", "rollout 0-100");
@@ -111,14 +111,14 @@ class TracedRolloutsTest {
         assertThat(rollouts.traceId(KAFKA.ensemble())).isEmpty();
 
         exported.spans.clear();
-        begunAndHeld(KAFKA);
+        startBlockedRollout(KAFKA);
         rollouts.close();
         assertThat(exported.spans).hasSize(3);
         assertThat(exported.spans.get(2).getAttributes().get(TraceKeys.OUTCOME)).isEqualTo("interrupted");
     }
 
     @Test
-    void memberThatIsRestartedAgainEndsTheSpanOfTheRestartBefore() {
+    void secondRestartOfAMemberEndsTheFirstSpan() {
         rollouts.rolloutBegan(KAFKA, START, true);
         rollouts.stepTried(KAFKA, restart(1, new Outcome.Applied()), Optional.empty());
         rollouts.rolloutRetargeted(new Subject(KAFKA.ensemble(), Optional.of("decade")));
@@ -144,13 +144,13 @@ class TracedRolloutsTest {
         assertThat(exported.spans).isEmpty();
     }
 
-    private void begunAndHeld(Subject subject) {
+    private void startBlockedRollout(Subject subject) {
         rollouts.rolloutBegan(subject, START, false);
         rollouts.stepTried(subject, restart(1, new Outcome.Applied()), Optional.empty());
         rollouts.gateClosed(subject, closed(Gate.MEMBER_DOWN, false, 2), Optional.empty());
     }
 
-    /** A restart of member 2 that was tried for one second. */
+    /** A restart step for member 2 that took one second. */
     private static Attempt restart(int second, Outcome outcome) {
         Step step = new MemberStep.Restart(
                 2, Instance.builder("kafka-1", "uid", START).build(), false, List.of(RestartReason.CONFIG_CHANGED));
@@ -161,11 +161,11 @@ class TracedRolloutsTest {
         return new ClosedGate(gate, stalled, "said hunter2hunter2", START.plusSeconds(second));
     }
 
-    /** Keeps the spans that have ended. */
+    /** Collects the finished spans. */
     private static final class Exported implements SpanExporter {
         private final List<SpanData> spans = new ArrayList<>();
 
-        /** Each span with its first and last second. */
+        /** Formats each span with its start and end second. */
         List<String> lines() {
             return spans.stream()
                     .map(span -> span.getName() + " " + second(span.getStartEpochNanos()) + "-"

@@ -39,7 +39,7 @@ class EnsembleChecksTest {
     }
 
     @Test
-    void ensembleWithoutServersIsWellOnlyIfItIsStopped() {
+    void ensembleWithoutServersIsHealthyOnlyIfItIsStopped() {
         assertThat(EnsembleChecks.check(Scene.ID, Optional.of(withoutServers(false)))
                         .getStatus())
                 .isEqualTo(Status.DOWN);

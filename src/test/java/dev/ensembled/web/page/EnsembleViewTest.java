@@ -108,7 +108,7 @@ class EnsembleViewTest {
     }
 
     @Test
-    void lineHasWhatIsDoneAndWhatRunsWithTheGateThatWaitsForIt() {
+    void timelineShowsDoneStepsAndTheRunningStepWithItsGate() {
         EnsembleView view = view(
                 waiting(Gate.MEMBER_DOWN),
                 is("Reconciling"),
@@ -129,7 +129,7 @@ class EnsembleViewTest {
     }
 
     @Test
-    void lineOfADoneRolloutHasNoRepairsThatCameLater() {
+    void timelineOfAFinishedRolloutOmitsLaterRepairs() {
         RecordedStep repair = new RecordedStep(
                 "Applying",
                 "apply Service/kafka",
@@ -155,7 +155,7 @@ class EnsembleViewTest {
     }
 
     @Test
-    void gateThatAPersonOpensHasItsCommand() {
+    void gateThatWaitsForTheUserShowsItsCommand() {
         paused = "true";
         EnsembleView view = view(waiting(Gate.PAUSED), is("Reconciling"), closed(Gate.PAUSED), commit(null));
 
@@ -166,7 +166,7 @@ class EnsembleViewTest {
     }
 
     @Test
-    void serversHaveTheirNodeAndWhyTheyDoNotServe() {
+    void serversShowTheirNodeAndWhyTheyAreNotServing() {
         EnsembleView view = view(
                 new Decision.Stalled(Gate.MEMBER_IMAGE, "the reason"),
                 is("Stalled"),

@@ -36,7 +36,7 @@ class OverviewTest {
     }
 
     @Test
-    void whatNeedsAPersonComesFirst() {
+    void ensemblesThatRequireActionComeFirst() {
         Overview shown = overview(
                 ALL,
                 row("a", EnsembleState.SETTLED, ""),
@@ -67,7 +67,7 @@ class OverviewTest {
     }
 
     @Test
-    void filterFindsTextInWhateverCaseAndStates() {
+    void filterMatchesTextIgnoringCaseAndByState() {
         EnsembleRow[] rows = {
             row("kafka", EnsembleState.SETTLED, ""),
             row("solr", EnsembleState.WAITING, "the budget of kafka allows no disruption"),
@@ -82,7 +82,7 @@ class OverviewTest {
     }
 
     @Test
-    void aThousandEnsemblesAreShownInPartsWhoseFirstHasTheMostUrgent() {
+    void aThousandEnsemblesArePaginatedMostUrgentFirst() {
         EnsembleRow[] rows = IntStream.range(0, 1000)
                 .mapToObj(number -> row(
                         "e%03d".formatted(number), number == 999 ? EnsembleState.STALLED : EnsembleState.SETTLED, ""))
@@ -101,7 +101,7 @@ class OverviewTest {
     }
 
     @Test
-    void queriesOfAnyAddressAreTaken() {
+    void invalidQueryParametersAreTolerated() {
         assertThat(Query.of("x".repeat(1000), "SETTLED", "-3")).isEqualTo(new Query("x".repeat(200), "", 1));
         assertThat(Query.of("", "held", "999999999999")).isEqualTo(new Query("", "held", 1));
     }

@@ -35,13 +35,13 @@ class SessionsTest {
         }
     });
     private final List<String> loggedOut = new ArrayList<>();
-    private int asked;
+    private int permissionChecks;
 
-    /** A person who may do everything, and notes each question. */
-    private final class Somebody implements Person {
+    /** A user who may do everything, and who counts the permission checks. */
+    private final class FakeUser implements Person {
         private final String name;
 
-        Somebody(String name) {
+        FakeUser(String name) {
             this.name = name;
         }
 
@@ -52,7 +52,7 @@ class SessionsTest {
 
         @Override
         public boolean mayRequest(EnsembleId id) {
-            asked++;
+            permissionChecks++;
             return true;
         }
 
@@ -67,14 +67,14 @@ class SessionsTest {
         }
     }
 
-    private void later(Duration passed) {
+    private void advanceClock(Duration passed) {
         now = now.plus(passed);
     }
 
     @Test
     void aSessionIsFoundByItsIdOnly() {
-        LoginSession ann = sessions.begin(new Somebody("ann"));
-        LoginSession bob = sessions.begin(new Somebody("bob"));
+        LoginSession ann = sessions.begin(new FakeUser("ann"));
+        LoginSession bob = sessions.begin(new FakeUser("bob"));
 
         assertThat(sessions.find(ann.id(), true)).contains(ann);
         assertThat(sessions.find("", true)).isEmpty();
@@ -90,41 +90,41 @@ class SessionsTest {
     }
 
     @Test
-    void aSessionEndsAfterAnHourInWhichOnlyItsPageUpdatedItself() {
-        LoginSession ann = sessions.begin(new Somebody("ann"));
-        later(Duration.ofMinutes(59));
+    void sessionExpiresAfterAnHourOfOnlyAutomaticRefreshes() {
+        LoginSession ann = sessions.begin(new FakeUser("ann"));
+        advanceClock(Duration.ofMinutes(59));
         assertThat(sessions.find(ann.id(), true)).isPresent();
-        later(Duration.ofMinutes(59));
+        advanceClock(Duration.ofMinutes(59));
         assertThat(sessions.find(ann.id(), false)).isPresent();
-        later(Duration.ofMinutes(1));
+        advanceClock(Duration.ofMinutes(1));
 
         assertThat(sessions.find(ann.id(), true)).isEmpty();
         assertThat(loggedOut).containsExactly("ann");
     }
 
     @Test
-    void aSessionEndsAfterTwelveHoursHoweverMuchItIsUsed() {
-        LoginSession ann = sessions.begin(new Somebody("ann"));
+    void sessionExpiresAfterTwelveHoursEvenIfActive() {
+        LoginSession ann = sessions.begin(new FakeUser("ann"));
         for (int half = 1; half < 24; half++) {
-            later(Duration.ofMinutes(30));
+            advanceClock(Duration.ofMinutes(30));
             assertThat(sessions.find(ann.id(), true)).isPresent();
         }
-        later(Duration.ofMinutes(30));
+        advanceClock(Duration.ofMinutes(30));
 
         sessions.endOld();
         assertThat(loggedOut).containsExactly("ann");
     }
 
     @Test
-    void theSessionThatWasNotUsedForTheLongestTimeMakesRoom() {
-        LoginSession ann = sessions.begin(new Somebody("ann"));
-        later(Duration.ofSeconds(1));
-        sessions.begin(new Somebody("bob"));
-        later(Duration.ofSeconds(1));
+    void leastRecentlyUsedSessionIsEvicted() {
+        LoginSession ann = sessions.begin(new FakeUser("ann"));
+        advanceClock(Duration.ofSeconds(1));
+        sessions.begin(new FakeUser("bob"));
+        advanceClock(Duration.ofSeconds(1));
         sessions.find(ann.id(), true);
         for (int other = 2; other <= Sessions.MAX_SESSIONS; other++) {
-            later(Duration.ofSeconds(1));
-            sessions.begin(new Somebody("other"));
+            advanceClock(Duration.ofSeconds(1));
+            sessions.begin(new FakeUser("other"));
         }
 
         assertThat(loggedOut).containsExactly("bob");
@@ -132,19 +132,19 @@ class SessionsTest {
     }
 
     @Test
-    void thePlatformIsAskedForRightsAgainAfterSomeSeconds() {
-        LoginSession ann = sessions.begin(new Somebody("ann"));
+    void permissionsAreCachedForSomeSeconds() {
+        LoginSession ann = sessions.begin(new FakeUser("ann"));
         assertThat(ann.mayRequest(KAFKA, now)).isTrue();
         assertThat(ann.mayRequest(KAFKA, now.plusSeconds(19))).isTrue();
-        assertThat(asked).isEqualTo(1);
+        assertThat(permissionChecks).isEqualTo(1);
 
         ann.mayRequest(KAFKA, now.plusSeconds(20));
-        assertThat(asked).isEqualTo(2);
+        assertThat(permissionChecks).isEqualTo(2);
     }
 
     @Test
-    void whatWasDoneIsShownForAMomentAndOnItsPageOnly() {
-        LoginSession ann = sessions.begin(new Somebody("ann"));
+    void requestOutcomeIsShownBrieflyAndOnlyOnItsPage() {
+        LoginSession ann = sessions.begin(new FakeUser("ann"));
         ann.done(KAFKA, "paused: streaming/kafka", now);
 
         assertThat(ann.outcome(KAFKA, now.plusSeconds(29))).contains("paused: streaming/kafka");
