@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The commands in the text of a status, run as they are printed. */
+/** Extracts the commands from a status message, so that tests run them exactly as printed. */
 public record Advice(String text) {
     private static final Pattern NEW_VOLUMES =
             Pattern.compile("(kubectl (patch pv .*)?-n \\S+ delete pvc .* delete pod( [a-z0-9./=-]+)+)");
@@ -26,7 +26,7 @@ public record Advice(String text) {
         return find(Pattern.compile("\"ensembled (restore [^\"]* " + option + " [^\"]*)\""));
     }
 
-    /** Runs that command without waiting for the restore, and returns its output. */
+    /** Runs the restore command that has this option, without waiting for the restore, and returns its output. */
     public String followRestore(String option) {
         CommandRun run = CommandRun.of(Stream.concat(
                         Stream.of(restore(option)

@@ -22,9 +22,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The connections of one daemon to the API server. They can be cut: no byte passes in either direction, as if each packet were
- * dropped, and what was sent arrives after the repair, as TCP delivers it. They can be slow, and their API server can
- * vanish. Records the daemon's evictions.
+ * A TCP proxy between one daemon and the API server, which records the daemon's evictions and injects network faults.
+ *
+ * <p>While the link is cut, no byte passes in either direction, as if every packet were dropped. Pending bytes arrive
+ * after the repair, as they do with TCP. The link can also delay responses, or simulate an API server that disappears.
  */
 public final class ApiLink implements AutoCloseable {
     private static final Pattern EVICTION = Pattern.compile("^POST (?:\\S*)/pods/([^/ ]+)/eviction HTTP");
@@ -68,14 +69,14 @@ public final class ApiLink implements AutoCloseable {
         return connections.get();
     }
 
-    /** From now on, each answer begins this much later. */
+    /** Delays each further response by this duration. */
     public void delayAnswers(Duration by) {
         delay = by;
     }
 
     /**
-     * Drops for good whatever the open connections carry, and never closes them, as if their API server had lost its power. New
-     * connections reach another one.
+     * Permanently drops the traffic of the open connections without closing them, as if their API server had lost
+     * power. New connections reach a different API server.
      */
     public void vanish() {
         vanishedUpTo = connections.get();
@@ -96,7 +97,7 @@ public final class ApiLink implements AutoCloseable {
         }
     }
 
-    /** In the order of their answers. */
+    /** The evictions, in the order of their responses. */
     public List<Eviction> evictions() {
         return List.copyOf(evictions);
     }
@@ -120,7 +121,7 @@ public final class ApiLink implements AutoCloseable {
                             }
                         })));
             } catch (IOException e) {
-                // The daemon tries again, or the link is closed
+                // The daemon retries, or the link is closed
             }
         }
     }
@@ -129,7 +130,7 @@ public final class ApiLink implements AutoCloseable {
         void read(String text);
     }
 
-    /** A request line, and a status line, are at the begin of what one side sends at once. */
+    /** A request line or a status line is always at the start of a chunk. */
     private static void find(Pattern line, String text, Reader found) {
         Matcher matcher = line.matcher(text);
         if (matcher.find()) {
@@ -144,17 +145,17 @@ public final class ApiLink implements AutoCloseable {
                 InputStream in = from.getInputStream();
                 OutputStream out = to.getOutputStream()) {
             for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
-                String begin = new String(buffer, 0, Math.min(n, 1024), ISO_8859_1);
-                if (STATUS.matcher(begin).find()) {
+                String head = new String(buffer, 0, Math.min(n, 1024), ISO_8859_1);
+                if (STATUS.matcher(head).find()) {
                     Thread.sleep(delay.toMillis());
                 }
                 awaitRepair(connection);
-                reader.read(begin);
+                reader.read(head);
                 out.write(buffer, 0, n);
             }
             awaitRepair(connection);
         } catch (IOException e) {
-            // One side has ended the connection, which ends the other side too
+            // One side closed the connection, which closes the other side too
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -4,7 +4,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** The API server without TLS at a port of this machine, with the rights of the daemon in a namespace. */
+/** Exposes the API server without TLS on a local port, with the permissions of a namespace's daemon. */
 public final class ApiProxy implements AutoCloseable {
     private static final String ADDRESS = "127.0.0.1:";
 

@@ -16,9 +16,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The backups of an ensemble, as its status has them, and what people do with them. */
+/** Reads an ensemble's backups from its status, and restores them as a user would. */
 public final class Backups {
-    private static final Duration PATIENCE = Duration.ofMinutes(8);
+    private static final Duration TIMEOUT = Duration.ofMinutes(8);
     private static final Pattern COMMAND = Pattern.compile("kubectl -n .* annotate .*restore=\\S+");
 
     private final Stage stage;
@@ -29,7 +29,7 @@ public final class Backups {
         this.ensemble = ensemble;
     }
 
-    /** The times of the backups, the newest one last. */
+    /** The times of the backups, oldest first. */
     public List<String> times() {
         List<Map<String, Object>> backups = ensemble.resource().get("status", "backup", "backups");
         return Objects.requireNonNullElse(backups, List.<Map<String, Object>>of()).stream()
@@ -37,15 +37,18 @@ public final class Backups {
                 .toList();
     }
 
-    /** Waits for a newer backup than this one, or for the first one, and returns its time. */
-    public String awaitAfter(String former) {
-        await("a backup after " + former).atMost(PATIENCE).until(() -> times().stream()
-                .anyMatch(time -> time.compareTo(former) > 0));
+    /** Waits for a backup that is newer than this time, or for the first backup, and returns its time. */
+    public String awaitAfter(String previous) {
+        await("a backup after " + previous).atMost(TIMEOUT).until(() -> times().stream()
+                .anyMatch(time -> time.compareTo(previous) > 0));
         List<String> times = times();
         return times.get(times.size() - 1);
     }
 
-    /** Deletes all volumes and pods at once, runs the command that the status then has, and returns the time until all serve again. */
+    /**
+     * Deletes all PVCs and pods at once, and runs the command that the status then suggests. Returns the time until all
+     * servers serve again.
+     */
     public Duration comeBackAfterTheLossOfAllDisks() {
         Instant start = Instant.now();
         List<String> pods = new ArrayList<>(ensemble.pods().uids().keySet());
@@ -73,7 +76,7 @@ public final class Backups {
                 .map(PersistentVolumeClaimVolumeSource::getClaimName);
     }
 
-    /** Brings a znode and what is below it back from the newest backup, and returns what the command prints. */
+    /** Restores a znode and its subtree from the newest backup, and returns the command's output. */
     public String restore(String path) {
         CommandRun restore = CommandRun.of(
                 "restore",

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.zookeeper.KeeperException.Code;
 
-/** Data that a server has to send to new members. */
+/** Writes bulk data, which a server then has to send to new members. */
 public final class Ballast {
     private static final int NODE_BYTES = 500_000;
     private static final int NODES_PER_MEGABYTE = 2;

@@ -6,14 +6,14 @@ import java.nio.file.Path;
 /**
  * A packaged version of ensembled.
  *
- * @param root of its source tree, with the packaged daemon in {@code target}
- * @param image of its daemon, with a tag
+ * @param root its source tree, with the packaged daemon in {@code target}
+ * @param image the daemon's image, with a tag
  */
 public record Build(Path root, String image) {
     /** The version under test. */
     public static final Build TODAY = new Build(TestCluster.root(), TestCluster.image());
 
-    /** The first version that people installed; {@code .ci/former} builds it. */
+    /** The first release; {@code .ci/former} builds it. */
     public static final Build FORMER =
             new Build(TODAY.root.resolve("target/former"), TODAY.image.replaceFirst(":[^:/]*$", ":former"));
 
@@ -25,17 +25,17 @@ public record Build(Path root, String image) {
     public static final Build LATEST =
             new Build(TODAY.root.resolve("target/latest"), TODAY.image.replaceFirst(":[^:/]*$", ":released"));
 
-    /** Whether the latest release was built: for the condition of a test. */
+    /** A test condition: whether the latest release has been built. */
     public static boolean hasLatest() {
         return Files.exists(LATEST.root.resolve("target/quarkus-app/quarkus-run.jar"));
     }
 
-    /** Whether the previous release was built: for the condition of a test. */
+    /** A test condition: whether the second release has been built. */
     public static boolean hasPrevious() {
         return Files.exists(PREVIOUS.root.resolve("target/quarkus-app/quarkus-run.jar"));
     }
 
-    /** Whether the former version was built: for the condition of a test. */
+    /** A test condition: whether the first release has been built. */
     public static boolean hasFormer() {
         return Files.exists(FORMER.root.resolve("target/quarkus-app/quarkus-run.jar"));
     }

@@ -8,13 +8,13 @@ public final class BusyCores {
 
     private BusyCores() {}
 
-    public static void during(Runnable scene) {
+    public static void during(Runnable action) {
         List<Thread> threads = Stream.generate(() -> new Thread(BusyCores::spin, "busy-core"))
                 .limit(Runtime.getRuntime().availableProcessors())
                 .toList();
         threads.forEach(Thread::start);
         try {
-            scene.run();
+            action.run();
         } finally {
             threads.forEach(Thread::interrupt);
         }

@@ -16,9 +16,9 @@ public final class ClickHouseServer implements AutoCloseable {
     private final HttpApplication process;
 
     /**
-     * Starts a server and waits until it answers.
+     * Starts a server and waits until it responds.
      *
-     * @param zooKeeper the XML element that tells it where the ensemble is
+     * @param zooKeeper the XML element with the ensemble's address
      */
     public ClickHouseServer(Path directory, String zooKeeper) throws IOException {
         Path config = Files.createDirectories(directory).toAbsolutePath().resolve("config.xml");

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /** Injects faults into the cluster that the script in ENSEMBLED_TEST_CLUSTER creates. */
 public final class ClusterFaults {
-    /** The option sun.net.inetaddr.ttl of the servers. */
+    /** The servers' sun.net.inetaddr.ttl. */
     private static final int ADDRESS_CACHE_MILLIS = 1_000;
 
     private static final String SERVER = "QuorumPeerMain";
@@ -51,19 +51,20 @@ public final class ClusterFaults {
     }
 
     /**
-     * Starts a node. Its kubelet ends when it starts before containerd answers ("server is not initialized yet"), and is not
-     * started again by the cluster, so it is started until it stays. A Node that was deleted has registered again on return.
+     * Starts a node, and waits until it has registered, in case its Node was deleted. The kubelet exits if it starts
+     * before containerd responds ("server is not initialized yet"), and the cluster does not restart it, so this method
+     * retries until the kubelet stays up.
      */
     public void startNode(String node) {
         start(node);
         String kubelet = node.replace("node-", "kubelet-");
         await(kubelet + " runs").atMost(Duration.ofMinutes(2)).until(() -> {
             Thread.sleep(3_000);
-            boolean stays = isRunning(kubelet);
-            if (!stays) {
+            boolean running = isRunning(kubelet);
+            if (!running) {
                 start(kubelet);
             }
-            return stays;
+            return running;
         });
         await(node + " has registered").atMost(Duration.ofMinutes(2)).until(() -> !TestCluster.kubectl(
                         "get", "node", node, "--ignore-not-found")
@@ -84,21 +85,24 @@ public final class ClusterFaults {
                 .anyMatch(line -> line.startsWith(component + " ") && !line.contains("not running"));
     }
 
-    /** Runs a scenario while a component of the control plane is frozen: it holds its connections and does nothing. */
-    public void whileFrozen(String component, Runnable scene) {
+    /**
+     * Runs an action while a control plane component is frozen: the component keeps its connections open and does
+     * nothing.
+     */
+    public void whileFrozen(String component, Runnable action) {
         Command.of(script.toString(), "pause", component).run();
         try {
-            scene.run();
+            action.run();
         } finally {
             Command.of(script.toString(), "resume", component).run();
         }
     }
 
-    /** Runs a scenario while a component of the cluster, such as dns or apiserver, is stopped. */
-    public void without(String component, Runnable scene) {
+    /** Runs an action while a cluster component, such as dns or apiserver, is stopped. */
+    public void without(String component, Runnable action) {
         Command.of(script.toString(), "stop", component).run();
         try {
-            scene.run();
+            action.run();
         } finally {
             start(component);
         }
@@ -113,7 +117,7 @@ public final class ClusterFaults {
         Command.of(script.toString(), "stop", "policies").run();
     }
 
-    /** Freezes the ZooKeeper server in a pod (SIGSTOP): it holds its sockets and does not answer. */
+    /** Freezes the ZooKeeper server in a pod (SIGSTOP): the server keeps its sockets open and does not respond. */
     public void pause(PodEvent pod) {
         signal("STOP", pod);
     }
@@ -122,7 +126,7 @@ public final class ClusterFaults {
         signal("CONT", pod);
     }
 
-    /** Resumes a server at the end of a scenario, in which the pod may have been replaced. */
+    /** Resumes a server at the end of a scenario, unless its pod has been replaced. */
     public void resumeIfThere(PodEvent pod) {
         signal("CONT", processes(pod.uid(), SERVER));
     }
@@ -146,21 +150,21 @@ public final class ClusterFaults {
         signal("STOP", processes(uid, DAEMON));
     }
 
-    /** Resumes the daemon in the pod with this UID, if it is still there. */
+    /** Resumes the daemon in the pod with this UID, if the process still exists. */
     public void resumeDaemon(String uid) {
         signal("CONT", processes(uid, DAEMON));
     }
 
     /**
-     * Makes a name resolve to another address in a pod, until {@link #nameRightly}. Returns when the server no longer has
-     * the former address in the cache of its JVM.
+     * Makes a name resolve to a different address in a pod, until {@link #nameRightly}. Returns once the previous
+     * address has expired from the JVM's DNS cache.
      */
     public void misname(PodEvent pod, String name, String address) {
         rewriteHosts(pod, hosts -> address + " " + name + "\n" + hosts);
         Pause.millis(2 * ADDRESS_CACHE_MILLIS);
     }
 
-    /** Removes from a pod the address that {@link #misname} gave to a name. */
+    /** Undoes {@link #misname}. */
     public void nameRightly(PodEvent pod, String name, String address) {
         rewriteHosts(pod, hosts -> hosts.replace(address + " " + name + "\n", ""));
     }
@@ -171,14 +175,14 @@ public final class ClusterFaults {
                 .resolve(pod.uid())
                 .resolve("etc-hosts");
         try {
-            // In place, since this file is mounted into the container; the first line for a name counts.
+            // Written in place, because the file is mounted into the container. The first entry for a name wins.
             Files.writeString(hosts, change.apply(Files.readString(hosts)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** Limits what a pod sends to this many megabits per second. */
+    /** Limits a pod's outgoing traffic to this many megabits per second. */
     public void throttle(PodEvent pod, int megabits) {
         Command.of(
                         "nsenter",
@@ -219,7 +223,7 @@ public final class ClusterFaults {
     }
 
     /**
-     * Finds the processes of a program in a pod: the nodes' processes run on this machine, and the name of a process' cgroup
+     * Finds the processes of a program in a pod. The nodes' processes run on this machine, and the cgroup name of each
      * contains its pod's UID.
      *
      * @param program a part of the command line
@@ -245,7 +249,7 @@ public final class ClusterFaults {
         try {
             return Files.readString(path, java.nio.charset.StandardCharsets.ISO_8859_1);
         } catch (IOException e) {
-            return ""; // the process has ended
+            return ""; // the process has exited
         }
     }
 }

@@ -10,22 +10,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A program on this machine that is run to its end within a deadline. */
+/** Runs a local program to completion, with a timeout. */
 public final class Command {
-    private final List<String> words;
+    private final List<String> arguments;
     private Path directory = Path.of(".");
     private Duration timeout = Duration.ofSeconds(60);
 
-    public Command(List<String> words) {
-        this.words = List.copyOf(words);
+    public Command(List<String> arguments) {
+        this.arguments = List.copyOf(arguments);
     }
 
-    public static Command of(String... words) {
-        return new Command(List.of(words));
+    public static Command of(String... arguments) {
+        return new Command(List.of(arguments));
     }
 
     public Command and(String... more) {
-        List<String> all = new ArrayList<>(words);
+        List<String> all = new ArrayList<>(arguments);
         all.addAll(List.of(more));
         return new Command(all).in(directory).within(timeout);
     }
@@ -40,22 +40,22 @@ public final class Command {
         return this;
     }
 
-    /** Starts the program, which runs until the caller ends it. */
+    /** Starts the program; the caller must terminate it. */
     public Process start() {
         try {
-            return new ProcessBuilder(words)
+            return new ProcessBuilder(arguments)
                     .directory(directory.toFile())
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
         } catch (IOException e) {
-            throw new UncheckedIOException(String.join(" ", words), e);
+            throw new UncheckedIOException(String.join(" ", arguments), e);
         }
     }
 
     /**
-     * Returns what the program printed.
+     * Runs the program and returns its output.
      *
-     * @throws IllegalStateException with all of its output, if it fails or takes too long
+     * @throws IllegalStateException with the whole output, if the program fails or times out
      */
     public String run() {
         try {
@@ -66,29 +66,29 @@ public final class Command {
                 Files.delete(output);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException(String.join(" ", words), e);
+            throw new UncheckedIOException(String.join(" ", arguments), e);
         }
     }
 
     private String run(Path output) throws IOException {
-        Process process = new ProcessBuilder(words)
+        Process process = new ProcessBuilder(arguments)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
                 .start();
         try {
-            boolean ended = process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            boolean exited = process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
             String printed = Files.readString(output, StandardCharsets.UTF_8);
-            if (!ended || process.exitValue() != 0) {
-                throw new IllegalStateException(String.join(" ", words)
-                        + (ended ? " ended with " + process.exitValue() : " was not done after " + timeout) + ":\n"
+            if (!exited || process.exitValue() != 0) {
+                throw new IllegalStateException(String.join(" ", arguments)
+                        + (exited ? " ended with " + process.exitValue() : " was not done after " + timeout) + ":\n"
                         + printed);
             }
             return printed;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException(String.join(" ", words) + " was interrupted", e);
+            throw new IllegalStateException(String.join(" ", arguments) + " was interrupted", e);
         } finally {
             process.destroyForcibly();
         }

@@ -37,12 +37,13 @@ public final class DaemonDeployment {
     }
 
     /**
-     * Installs the daemon, or replaces the one that is installed, and waits until it is ready. The definition is always the one under
-     * test, since other scenarios use it at the same time.
+     * Installs or replaces the daemon, and waits until it is ready. The CRD is always the one under test, because other
+     * scenarios use it concurrently.
      *
-     * @param interval between two fetches of the repository without a hint
-     * @param components of k8s/components, by name; of the test resources, such as e2e/backups; or in a directory, by its absolute path
-     * @param settings of the daemon in addition to the default ones of all scenarios, such as ENSEMBLED_JVM_OPTIONS=any
+     * @param interval the polling interval of the Git source
+     * @param components names in k8s/components or in the test resources (such as e2e/backups), or absolute paths of
+     *     directories
+     * @param settings daemon settings in addition to the defaults of all scenarios, such as ENSEMBLED_JVM_OPTIONS=any
      */
     static DaemonDeployment install(
             Build build,
@@ -71,7 +72,7 @@ public final class DaemonDeployment {
         return daemon;
     }
 
-    /** An overlay as a team would write it on top of ours. */
+    /** An overlay on top of the project's manifests, as a team would write it. */
     private static String kustomization(
             Build build,
             Path overlay,
@@ -80,7 +81,7 @@ public final class DaemonDeployment {
             Duration interval,
             List<String> components,
             List<String> settings) {
-        Path ours = overlay.relativize(build.root().resolve("k8s"));
+        Path manifests = overlay.relativize(build.root().resolve("k8s"));
         int colon = build.image().lastIndexOf(':');
         return """
                 apiVersion: kustomize.config.k8s.io/v1beta1
@@ -115,7 +116,7 @@ public final class DaemonDeployment {
                 """
                 .formatted(
                         namespace,
-                        ours,
+                        manifests,
                         components.stream()
                                 .map(component -> overlay.relativize(directory(build, component)))
                                 .toList(),
@@ -136,7 +137,7 @@ public final class DaemonDeployment {
         return build.root().resolve(parent).resolve(component);
     }
 
-    /** Gives the daemon another image, and nothing else, and waits until no pod of the former one is left. */
+    /** Changes only the daemon's image, and waits until no pod with the previous image is left. */
     public void setImage(String image) {
         TestCluster.kubectl("set", "image", "--namespace", namespace, "deployment/ensembled", "*=" + image)
                 .run();
@@ -146,7 +147,7 @@ public final class DaemonDeployment {
         awaitReady();
     }
 
-    /** Waits until a pod of the daemon is ready that is not terminating. */
+    /** Waits until a daemon pod is ready and not terminating. */
     public void awaitReady() {
         await("the daemon is ready").atMost(TIMEOUT).ignoreExceptions().until(() -> pod().flatMap(
                         pod -> transition(pod, "Ready"))
@@ -160,13 +161,13 @@ public final class DaemonDeployment {
                 .findFirst();
     }
 
-    /** Kills the daemon without a warning; the Deployment starts another one. */
+    /** Kills the daemon without a grace period; the Deployment starts a new pod. */
     public void kill() {
         client.pods().resource(pod().orElseThrow()).withGracePeriod(0).delete();
     }
 
-    /** Runs a scenario while no daemon runs. */
-    public void whileStopped(Runnable scene) {
+    /** Runs an action while the daemon is scaled to zero. */
+    public void whileStopped(Runnable action) {
         scale(0);
         await("the daemon has stopped").atMost(TIMEOUT).until(() -> client.pods()
                 .inNamespace(namespace)
@@ -175,7 +176,7 @@ public final class DaemonDeployment {
                 .getItems()
                 .isEmpty());
         try {
-            scene.run();
+            action.run();
         } finally {
             scale(1);
         }
@@ -187,7 +188,7 @@ public final class DaemonDeployment {
                 .run();
     }
 
-    /** Moves the daemon to another node than this one. */
+    /** Moves the daemon off this node. */
     public void moveAwayFrom(String node) {
         if (!pod().orElseThrow().getSpec().getNodeName().equals(node)) {
             return;
@@ -201,14 +202,14 @@ public final class DaemonDeployment {
         }
     }
 
-    /** Sends the daemon a hint that the repository may have changed. */
+    /** Triggers a fetch of the repository. */
     public void hint() {
-        HttpResponse<String> answer = send(HttpRequest.newBuilder(uri("/api/fetch"))
+        HttpResponse<String> response = send(HttpRequest.newBuilder(uri("/api/fetch"))
                 .POST(HttpRequest.BodyPublishers.noBody())
                 .timeout(Duration.ofSeconds(10))
                 .build());
-        if (answer.statusCode() / 100 != 2) {
-            throw new IllegalStateException("POST /api/fetch: " + answer.statusCode() + " " + answer.body());
+        if (response.statusCode() / 100 != 2) {
+            throw new IllegalStateException("POST /api/fetch: " + response.statusCode() + " " + response.body());
         }
     }
 
@@ -224,7 +225,7 @@ public final class DaemonDeployment {
         return URI.create("http://" + pod().orElseThrow().getStatus().getPodIP() + ":8080" + path);
     }
 
-    /** Tries twice, since the daemon may close an idle connection at that moment. */
+    /** Retries once, because the daemon may be closing an idle connection at that moment. */
     private HttpResponse<String> send(HttpRequest request) {
         try {
             return sendOnce(request);
@@ -248,7 +249,10 @@ public final class DaemonDeployment {
         return pod().map(pod -> client.pods().resource(pod).getLog()).orElse("there is no pod of the daemon");
     }
 
-    /** What the daemon needs: the time from its container's start to ready, in the API's whole seconds, and its memory. */
+    /**
+     * Reports the daemon's memory, and the time from container start to readiness. The API reports that time in whole
+     * seconds.
+     */
     public List<String> figures() {
         Pod pod = pod().orElseThrow();
         Instant started = Instant.parse(pod.getStatus()
@@ -258,15 +262,15 @@ public final class DaemonDeployment {
                 .getRunning()
                 .getStartedAt());
         Duration start = Duration.between(started, transition(pod, "Ready").orElseThrow());
-        String own = log().lines()
+        String logged = log().lines()
                 .filter(line -> line.contains("started in"))
                 .map(line -> line.replaceAll(".*(started in [0-9.]+s).*", "$1"))
                 .findFirst()
                 .orElse("");
-        return List.of("- container start to ready: " + Figures.seconds(start) + "; " + own, "- " + memory());
+        return List.of("- container start to ready: " + Figures.seconds(start) + "; " + logged, "- " + memory());
     }
 
-    /** The resident memory of the daemon, at its peak and now. */
+    /** The daemon's peak and current resident memory. */
     public String memory() {
         String pod = pod().orElseThrow().getMetadata().getName();
         return TestCluster.kubectl("exec", "--namespace", namespace, pod, "--", "cat", "/proc/1/status")

@@ -20,11 +20,11 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A replica of the daemon as a process on this machine, with the settings and the rights of those in the cluster. Its
- * connection to the API server can be cut, its clock set, and it can be stopped at an instruction.
+ * A daemon replica that runs as a local process, with the same settings and permissions as the replicas in the cluster.
+ * Tests can cut its connection to the API server, shift its clock, and suspend it at a breakpoint.
  */
 public final class DaemonProcess implements AutoCloseable {
-    /** Of Debian's package libfaketime. */
+    /** From Debian's libfaketime package. */
     private static final Path FAKE_TIME = Path.of("/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1");
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -41,7 +41,7 @@ public final class DaemonProcess implements AutoCloseable {
     /**
      * Starts a replica.
      *
-     * @param settings of the replicas in the cluster
+     * @param settings the settings of the replicas in the cluster
      */
     public DaemonProcess(String name, String namespace, Map<String, String> settings, ApiProxy api) {
         replica = new Leader(name, UUID.randomUUID().toString());
@@ -88,7 +88,7 @@ public final class DaemonProcess implements AutoCloseable {
             environment.put("LD_PRELOAD", FAKE_TIME.toString());
             environment.put("FAKETIME_TIMESTAMP_FILE", clock().toString());
             environment.put("FAKETIME_NO_CACHE", "1");
-            // A wall clock that is set does not change the monotonic clock, nor the time for which threads wait.
+            // Setting the wall clock must affect neither the monotonic clock nor timed waits.
             environment.put("FAKETIME_DONT_FAKE_MONOTONIC", "1");
             environment.put("FAKETIME_FORCE_MONOTONIC_FIX", "0");
         }
@@ -123,7 +123,7 @@ public final class DaemonProcess implements AutoCloseable {
         return directory.resolve("clock");
     }
 
-    /** Its name in the Lease. */
+    /** The replica's identity in the Lease. */
     public Leader replica() {
         return replica;
     }
@@ -132,18 +132,18 @@ public final class DaemonProcess implements AutoCloseable {
         return link;
     }
 
-    /** Waits until it leads or follows. */
+    /** Waits until the replica is active or on standby. */
     public DaemonProcess awaitReady() {
         await(replica.pod() + " is ready; see " + log()).atMost(TIMEOUT).until(this::isReady);
         return this;
     }
 
-    /** Whether it says itself that it may lead, or follow. */
+    /** Whether the replica reports that it is ready, as active or standby. */
     public boolean isReady() {
         return process.isAlive() && status("GET", "/q/health/ready") == 200;
     }
 
-    /** Sends it a hint that the repository may have changed. */
+    /** Triggers a fetch of the repository. */
     public void hint() {
         int status = status("POST", "/api/fetch");
         if (status / 100 != 2) {
@@ -151,7 +151,7 @@ public final class DaemonProcess implements AutoCloseable {
         }
     }
 
-    /** The status of its answer; 0 if it does not answer. */
+    /** The HTTP status of the response; 0 if there is no response. */
     private int status(String method, String path) {
         try {
             return HTTP.send(
@@ -169,7 +169,7 @@ public final class DaemonProcess implements AutoCloseable {
         }
     }
 
-    /** Sets its wall clock, which differs by this from that of the machine; the monotonic clock runs on. */
+    /** Shifts the replica's wall clock from the machine's by this difference. The monotonic clock is unaffected. */
     public void setClock(Duration difference) {
         try {
             Path next = Files.writeString(directory.resolve("clock.next"), "%+d\n".formatted(difference.toSeconds()));
@@ -184,7 +184,7 @@ public final class DaemonProcess implements AutoCloseable {
         return Standstill.attach(debugger);
     }
 
-    /** Waits until the process has ended by itself, and returns its exit code. */
+    /** Waits until the process exits, and returns its exit code. */
     public int awaitEnd() {
         try {
             if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
@@ -197,7 +197,7 @@ public final class DaemonProcess implements AutoCloseable {
         }
     }
 
-    /** Kills it. */
+    /** Kills the replica. */
     @Override
     public void close() {
         process.destroyForcibly();

@@ -26,7 +26,7 @@ public final class Ensemble implements AutoCloseable {
     private final String namespace;
     private final String name;
     private volatile int servers;
-    /** Whether no server answers a test, since clients of other hosts have to use TLS. */
+    /** Whether tests cannot query the servers, because remote clients must use TLS. */
     private volatile boolean tlsOnly;
 
     private final PodWatch pods;
@@ -39,7 +39,7 @@ public final class Ensemble implements AutoCloseable {
         this.pods = new PodWatch(client, namespace, name);
     }
 
-    /** Sets how many servers are wanted from now on, and how clients connect to them. */
+    /** Records the desired number of servers, and how clients connect to them. */
     final void expect(EnsembleFile file) {
         servers = file.servers();
         tlsOnly = file.spec().getOrDefault("tls", "").contains("required: true");
@@ -70,7 +70,7 @@ public final class Ensemble implements AutoCloseable {
         return new ReportedStatus(resource());
     }
 
-    /** The field of the status at this path, as text; empty if it is not there. */
+    /** The status field at this path, as text; empty if it is absent. */
     public String status(Object... path) {
         return reported().field(path);
     }
@@ -80,7 +80,6 @@ public final class Ensemble implements AutoCloseable {
         return reported().condition(type, "status");
     }
 
-    /** The reason of a condition. */
     public String reason(String type) {
         return reported().condition(type, "reason");
     }
@@ -94,7 +93,6 @@ public final class Ensemble implements AutoCloseable {
                 .toList();
     }
 
-    /** The message of a condition. */
     public String message(String type) {
         return reported().condition(type, "message");
     }
@@ -114,7 +112,7 @@ public final class Ensemble implements AutoCloseable {
                 .get();
     }
 
-    /** The size of the volumes of future servers. */
+    /** The size in the StatefulSet's volume claim template. */
     public String storage() {
         return statefulSet()
                 .getSpec()
@@ -127,7 +125,7 @@ public final class Ensemble implements AutoCloseable {
                 .toString();
     }
 
-    /** The address of the Service for clients. */
+    /** The address of the client Service. */
     public String clientAddress() {
         return client.services()
                 .inNamespace(namespace)
@@ -137,7 +135,7 @@ public final class Ensemble implements AutoCloseable {
                 .getClusterIP();
     }
 
-    /** Whether each pod is ready and of the wanted revision, and each server reports that it serves. */
+    /** Whether each pod is ready and at the desired revision, and each server reports that it serves. */
     public boolean servesAtNewestRevision() {
         StatefulSet set = statefulSet();
         return set != null
@@ -150,7 +148,7 @@ public final class Ensemble implements AutoCloseable {
                                 && (tlsOnly || ServerWords.serves(pod.address())));
     }
 
-    /** Whether each server runs with this line of configuration. */
+    /** Whether each server runs with this setting. */
     public boolean everyServerHas(String key, String value) {
         return pods.now().size() == servers
                 && pods.addresses().values().stream().allMatch(address -> ServerWords.configured(address, key)
@@ -163,7 +161,7 @@ public final class Ensemble implements AutoCloseable {
         return versions().size() == servers && versions().values().stream().allMatch(version::equals);
     }
 
-    /** The ZooKeeper versions that the servers report, by the names of their pods. */
+    /** The ZooKeeper version that each server reports, by pod name. */
     public Map<String, String> versions() {
         Map<String, String> versions = new TreeMap<>();
         pods.addresses().forEach((pod, address) -> ServerWords.version(address)

@@ -8,9 +8,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A document that a team pushes: an ensemble that is small enough for a laptop, and settles quickly.
+ * An ensemble file as a team pushes it. The ensemble is small enough for a laptop, and settles quickly.
  *
- * @param spec its fields, in order, each with its value on one line
+ * @param spec the fields of the spec, in order, each with a one-line value
  */
 public record EnsembleFile(String namespace, String name, Map<String, String> spec) {
     private static final Pattern FIRST_ID = Pattern.compile("\"firstId\":(\\d+)");
@@ -24,26 +24,25 @@ public record EnsembleFile(String namespace, String name, Map<String, String> sp
         spec.put("version", TestCluster.zooKeeperVersion());
         spec.put("voters", String.valueOf(voters));
         spec.put("observers", "0");
-        // A server of a scenario is restarted before the optimizing compiler pays off, and all of them share a few
-        // cores.
+        // Servers in scenarios restart before the optimizing compiler pays off, and they all share a few cores.
         spec.put("jvm", "{heap: 128Mi, options: ['-XX:TieredStopAtLevel=1']}");
         spec.put("storage", "{size: 1Gi}");
         spec.put("rollout", "{settle: 2s, progressDeadline: 30s}");
         return new EnsembleFile(namespace, name, spec);
     }
 
-    /** The id of the server in the first pod: an adopted ensemble may have another one than 1. */
+    /** The id of the server in the first pod, which may differ from 1 in an adopted ensemble. */
     int firstId() {
         Matcher first = FIRST_ID.matcher(spec.getOrDefault("adopt", ""));
         return first.find() ? Integer.parseInt(first.group(1)) : 1;
     }
 
-    /** The same file with one more line in the spec, or with this line instead of the line of the same field. */
+    /** Returns a copy with this line in the spec, replacing any line for the same field. */
     public EnsembleFile with(String line) {
         String[] parts = line.split(": ", 2);
-        Map<String, String> other = new LinkedHashMap<>(spec);
-        other.put(parts[0], parts[1]);
-        return new EnsembleFile(namespace, name, other);
+        Map<String, String> changed = new LinkedHashMap<>(spec);
+        changed.put(parts[0], parts[1]);
+        return new EnsembleFile(namespace, name, changed);
     }
 
     public EnsembleFile voters(int voters) {
@@ -55,8 +54,8 @@ public record EnsembleFile(String namespace, String name, Map<String, String> sp
     }
 
     /** Sets maxClientCnxns, which servers print with their configuration, so that a test can verify the change. */
-    public EnsembleFile maxClientConnections(int most) {
-        return with("config: {maxClientCnxns: " + most + "}");
+    public EnsembleFile maxClientConnections(int limit) {
+        return with("config: {maxClientCnxns: " + limit + "}");
     }
 
     /** How many servers the file asks for. */

@@ -7,16 +7,16 @@ import io.fabric8.kubernetes.api.model.admissionregistration.v1.ValidatingWebhoo
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.Map;
 
-/** An admission webhook of a third party that refuses all evictions in a namespace. */
+/** A third-party admission webhook that rejects all evictions in a namespace. */
 public final class EvictionWebhook implements AutoCloseable {
     private final KubernetesClient client;
     private final WebhookServer server;
     private final ValidatingWebhookConfiguration registration;
 
-    /** @param words of the refusal */
-    public EvictionWebhook(KubernetesClient client, String namespace, String words) throws Exception {
+    /** Registers a webhook that rejects evictions with this message. */
+    public EvictionWebhook(KubernetesClient client, String namespace, String message) throws Exception {
         this.client = client;
-        server = new WebhookServer(request -> refusal(words));
+        server = new WebhookServer(request -> rejection(message));
         registration = new ValidatingWebhookConfigurationBuilder()
                 .withNewMetadata()
                 .withName("no-evictions-" + namespace)
@@ -45,9 +45,9 @@ public final class EvictionWebhook implements AutoCloseable {
         client.resource(registration).create();
     }
 
-    private static ObjectNode refusal(String words) {
+    private static ObjectNode rejection(String message) {
         ObjectNode response = JsonNodeFactory.instance.objectNode().put("allowed", false);
-        response.putObject("status").put("message", words).put("code", 403);
+        response.putObject("status").put("message", message).put("code", 403);
         return response;
     }
 

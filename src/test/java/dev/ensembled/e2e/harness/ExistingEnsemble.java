@@ -24,8 +24,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * An ensemble that another tool has created, with the names, labels, paths and ports that it gives. The servers are those of the official image,
- * started by a script in place of the tool's image.
+ * An ensemble as another tool creates it, with that tool's names, labels, paths and ports. The servers run the official
+ * image, started by a script that stands in for the tool's image.
  */
 public final class ExistingEnsemble implements AutoCloseable {
     private static final String DIRECTORY = "/e2e/former/";
@@ -41,7 +41,7 @@ public final class ExistingEnsemble implements AutoCloseable {
     public ExistingEnsemble(KubernetesClient client, String namespace, String file) {
         this.client = client;
         this.namespace = namespace;
-        // A JSON text is a YAML text on one line.
+        // JSON is valid YAML, and fits on one line.
         String script = TextNode.valueOf(text("start.sh")).toString();
         String manifests = text(file + ".yaml")
                 .replace("START", script)
@@ -79,7 +79,7 @@ public final class ExistingEnsemble implements AutoCloseable {
         return pods;
     }
 
-    /** The UIDs of the Services and claims, which clients and data depend on. */
+    /** The UIDs of the Services and PVCs, which clients and data depend on. */
     public Map<String, String> kept() {
         Map<String, String> uids = new TreeMap<>();
         client.services().inNamespace(namespace).list().getItems().stream()
@@ -97,7 +97,7 @@ public final class ExistingEnsemble implements AutoCloseable {
         return uids;
     }
 
-    /** Lets the controller of StatefulSets restart the servers, and waits until all serve again. */
+    /** Lets the StatefulSet controller restart the servers, and waits until they all serve again. */
     public void rollByKubernetes() {
         var set = client.apps().statefulSets().inNamespace(namespace).withName(name());
         set.edit(live -> live.edit()
@@ -128,12 +128,12 @@ public final class ExistingEnsemble implements AutoCloseable {
         return ServerWords.address(spec.getClusterIP(), spec.getPorts().get(0).getPort());
     }
 
-    /** What {@code ensembled adopt} prints. */
+    /** Runs {@code ensembled adopt}. */
     public CommandRun describe() {
         return CommandRun.of("adopt", namespace + "/" + name(), "--kubeconfig", System.getenv("KUBECONFIG"));
     }
 
-    /** The printed file, with a rollout that is quick enough for a test. */
+    /** Parses the output of {@link #describe}, and makes the rollout quick enough for a test. */
     public EnsembleFile file(String yaml) {
         try {
             JsonNode spec = YAML.readTree(yaml).path("spec");

@@ -7,10 +7,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jboss.logging.Logger;
 
-/** The state of a namespace that a person needs to see when a scenario has failed in it. */
+/** Saves the state of a namespace for debugging after a scenario has failed. */
 public final class FailureReport {
     private static final Logger LOG = Logger.getLogger(FailureReport.class);
-    private static final List<List<String>> QUESTIONS = List.of(
+    private static final List<List<String>> QUERIES = List.of(
             List.of(
                     "get",
                     "zookeeperensembles.ensembled.dev,statefulsets,poddisruptionbudgets,pods",
@@ -27,9 +27,9 @@ public final class FailureReport {
 
     public static void write(String namespace, String scenario) {
         StringBuilder text = new StringBuilder();
-        for (List<String> question : QUESTIONS) {
-            text.append("\n=== kubectl ").append(String.join(" ", question)).append('\n');
-            text.append(answer(namespace, question));
+        for (List<String> query : QUERIES) {
+            text.append("\n=== kubectl ").append(String.join(" ", query)).append('\n');
+            text.append(runQuery(namespace, query));
         }
         Path file = TestCluster.output().resolve("e2e").resolve("failed-" + namespace + "-" + scenario + ".log");
         try {
@@ -41,13 +41,13 @@ public final class FailureReport {
         LOG.errorf("scenario failed scenario=%s namespace=%s file=%s", scenario, namespace, file);
     }
 
-    private static String answer(String namespace, List<String> question) {
+    private static String runQuery(String namespace, List<String> query) {
         try {
             return TestCluster.kubectl("--namespace", namespace)
-                    .and(question.toArray(String[]::new))
+                    .and(query.toArray(String[]::new))
                     .run();
         } catch (IllegalStateException e) {
-            return e.getMessage(); // a diagnosis reports what it can
+            return e.getMessage(); // the report is best effort
         }
     }
 }

@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Sends the numbers from 0 on to an application, a few each second, and repeats each until it is acknowledged. */
+/** Sends consecutive numbers from 0 to an application, a few per second, and retries each until it is acknowledged. */
 public final class Feed implements AutoCloseable {
     private static final long PAUSE_MILLIS = 200;
 
     private final AtomicInteger acknowledged = new AtomicInteger();
     private final List<String> failures = new CopyOnWriteArrayList<>();
     private final Thread thread;
-    private volatile boolean ending;
+    private volatile boolean stopping;
     private volatile Duration longestWait = Duration.ZERO;
 
     /** Stores a number. */
@@ -31,9 +31,9 @@ public final class Feed implements AutoCloseable {
 
     private void run(Target target) {
         try {
-            while (!ending) {
+            while (!stopping) {
                 long start = System.nanoTime();
-                while (!isStored(target)) {
+                while (!tryStore(target)) {
                     Thread.sleep(PAUSE_MILLIS);
                 }
                 longestWait = Duration.ofNanos(Math.max(longestWait.toNanos(), System.nanoTime() - start));
@@ -45,7 +45,7 @@ public final class Feed implements AutoCloseable {
         }
     }
 
-    private boolean isStored(Target target) throws InterruptedException {
+    private boolean tryStore(Target target) throws InterruptedException {
         try {
             target.store(acknowledged.get());
             return true;
@@ -65,7 +65,7 @@ public final class Feed implements AutoCloseable {
 
     /** Stops after the current number, reports the figures, and returns how many numbers were acknowledged. */
     public int end(String title) {
-        ending = true;
+        stopping = true;
         await("the last write").atMost(HttpApplication.TIMEOUT).until(() -> !thread.isAlive());
         Report.add(
                 title,

@@ -13,36 +13,36 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What {@code ensembled plan} says about a file that is not pushed.
+ * The result of {@code ensembled plan} for a file that has not been pushed.
  *
- * @param name of the ensemble in the file
+ * @param name the name of the ensemble in the file
  * @param firstId the id of the server in the first pod
  * @param document the output as JSON
  */
 public record FilePlan(String name, int firstId, int exitCode, JsonNode document) {
 
     /** Plans a file in a clone of the repository. */
-    public static FilePlan of(Path clone, EnsembleFile wanted, String... options) {
+    public static FilePlan of(Path clone, EnsembleFile file, String... options) {
         try {
             Files.createDirectories(clone.resolve(".git"));
-            Path path = clone.resolve(wanted.path());
+            Path path = clone.resolve(file.path());
             Files.createDirectories(path.getParent());
-            Files.writeString(path, wanted.yaml());
+            Files.writeString(path, file.yaml());
             CommandRun run =
                     CommandRun.of(Stream.concat(Stream.of("plan", "-o", "json", path.toString()), Stream.of(options))
                             .toArray());
             assertThat(run.err()).isEmpty();
-            return new FilePlan(wanted.name(), wanted.firstId(), run.code(), new ObjectMapper().readTree(run.out()));
+            return new FilePlan(file.name(), file.firstId(), run.code(), new ObjectMapper().readTree(run.out()));
         } catch (IOException e) {
             throw new java.io.UncheckedIOException(e);
         }
     }
 
-    /** Plans a file as a person does who may forward a port to the daemon. */
-    public static FilePlan forwarded(Stage stage, Path clone, EnsembleFile wanted) {
+    /** Plans a file as a user who is allowed to port-forward to the daemon. */
+    public static FilePlan forwarded(Stage stage, Path clone, EnsembleFile file) {
         return of(
                 clone,
-                wanted,
+                file,
                 "--daemon-namespace",
                 stage.namespace(),
                 "--kubeconfig",
@@ -65,10 +65,10 @@ public record FilePlan(String name, int firstId, int exitCode, JsonNode document
         return pods;
     }
 
-    /** Whether Kubernetes would allow the eviction of each pod now. */
+    /** The result of each pod's dry-run eviction. */
     public List<JsonNode> evictions() {
-        List<JsonNode> trials = new ArrayList<>();
-        ensemble().path("evictions").forEach(trials::add);
-        return trials;
+        List<JsonNode> dryRuns = new ArrayList<>();
+        ensemble().path("evictions").forEach(dryRuns::add);
+        return dryRuns;
     }
 }

@@ -4,22 +4,22 @@ import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.fabric8.kubernetes.api.model.storage.StorageClassBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 
-/** A storage class like the cluster's default one whose volumes cannot be expanded. */
+/** A copy of the cluster's default StorageClass that does not allow volume expansion. */
 public final class FixedStorage implements AutoCloseable {
     private static final String DEFAULT = "storageclass.kubernetes.io/is-default-class";
 
     private final KubernetesClient client;
     private final StorageClass fixed;
 
-    /** @param namespace by which the class is named, since classes have no namespace */
+    /** Creates the StorageClass. It is cluster-scoped, so its name includes the namespace. */
     public FixedStorage(KubernetesClient client, String namespace) {
         this.client = client;
-        StorageClass usual = client.storage().v1().storageClasses().list().getItems().stream()
+        StorageClass defaultClass = client.storage().v1().storageClasses().list().getItems().stream()
                 .filter(each ->
                         "true".equals(each.getMetadata().getAnnotations().get(DEFAULT)))
                 .findFirst()
                 .orElseThrow();
-        fixed = new StorageClassBuilder(usual)
+        fixed = new StorageClassBuilder(defaultClass)
                 .withNewMetadata()
                 .withName("fixed-" + namespace)
                 .endMetadata()

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A real forge of its own for one test, started by the script that ENSEMBLED_TEST_FORGE names: see docs/testing.md. */
+/** A real Gitea server for a single test, started by the script in ENSEMBLED_TEST_FORGE; see docs/testing.md. */
 public final class Forge implements AutoCloseable {
     /** The environment variable with the path of the script. */
     public static final String SCRIPT = "ENSEMBLED_TEST_FORGE";
@@ -40,13 +40,13 @@ public final class Forge implements AutoCloseable {
     }
 
     /**
-     * Starts a forge.
+     * Starts the server.
      *
-     * @param directory for all of its data
-     * @param address of this machine at which it listens
+     * @param directory where it keeps all its data
+     * @param address the local address on which it listens
      */
     public static Forge start(Path directory, String address) {
-        // The forge uses this port and the next one
+        // Gitea uses this port and the next one
         String port = Integer.toString(FreePorts.consecutive(2, address));
         script(directory)
                 .and("up", "--address", address, "--port", port)
@@ -61,7 +61,7 @@ public final class Forge implements AutoCloseable {
         return new Forge(directory, exports.group(1), exports.group(2));
     }
 
-    /** Gitea's default queues look for a push, and then for its deliveries, only every two seconds. */
+    /** By default, Gitea polls its queues for pushes, and then for webhook deliveries, only every two seconds. */
     private static void deliverAtOnce(Path directory) {
         script(directory).and("stop").run();
         try {
@@ -79,7 +79,7 @@ public final class Forge implements AutoCloseable {
                 Optional.ofNullable(System.getenv(SCRIPT)).orElseThrow());
     }
 
-    /** Creates a public repository of the administrator with one commit on {@code main}. */
+    /** Creates a public repository, owned by the administrator, with one commit on {@code main}. */
     public void createRepository(String name) {
         call(
                 "POST",
@@ -92,7 +92,7 @@ public final class Forge implements AutoCloseable {
         call("PATCH", "repos/admin/" + name, JSON.createObjectNode().put("private", true));
     }
 
-    /** Creates a webhook of a repository for these events, and returns its id. */
+    /** Creates a repository webhook for these events, and returns its id. */
     public long createWebhook(String repository, String target, String secret, String... events) {
         var hook = JSON.createObjectNode().put("type", "gitea").put("active", true);
         hook.putObject("config").put("url", target).put("content_type", "json").put("secret", secret);
@@ -104,7 +104,7 @@ public final class Forge implements AutoCloseable {
                 .asLong();
     }
 
-    /** Calls the API as the administrator; returns the body of the answer. */
+    /** Calls the API as the administrator, and returns the response body. */
     public JsonNode call(String method, String path, JsonNode body) {
         HttpRequest request = HttpRequest.newBuilder(URI.create(url + "/api/v1/" + path))
                 .header("Authorization", "token " + token)
@@ -113,11 +113,12 @@ public final class Forge implements AutoCloseable {
                 .timeout(TIMEOUT)
                 .build();
         try {
-            HttpResponse<String> answer = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
-            if (answer.statusCode() / 100 != 2) {
-                throw new IllegalStateException(method + " " + path + ": " + answer.statusCode() + " " + answer.body());
+            HttpResponse<String> response = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
+            if (response.statusCode() / 100 != 2) {
+                throw new IllegalStateException(
+                        method + " " + path + ": " + response.statusCode() + " " + response.body());
             }
-            return answer.body().isEmpty() ? JSON.createObjectNode() : JSON.readTree(answer.body());
+            return response.body().isEmpty() ? JSON.createObjectNode() : JSON.readTree(response.body());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
@@ -131,32 +132,32 @@ public final class Forge implements AutoCloseable {
         return call("GET", path, JSON.createObjectNode());
     }
 
-    /** Makes the forge unavailable; its data stays. */
+    /** Stops the server, and keeps its data. */
     public void stop() {
         script(directory).and("stop").run();
     }
 
-    /** Makes the forge available again, at the same address. */
+    /** Starts the server again at the same address. */
     public void restart() {
         script(directory).and("up").run();
     }
 
-    /** A token of the administrator. */
+    /** The administrator's token. */
     public String token() {
         return token;
     }
 
-    /** The address of a repository for readers, without credentials. */
+    /** The URL of a repository, without credentials. */
     public String cloneUrl(String repository) {
         return url + "/admin/" + repository + ".git";
     }
 
-    /** The address of a repository for pushes. */
+    /** The URL of a repository, with credentials for pushing. */
     public String pushUrl(String repository) {
         return cloneUrl(repository).replace("://", "://admin:" + token + "@");
     }
 
-    /** Ends the forge and deletes its data. */
+    /** Stops the server and deletes its data. */
     @Override
     public void close() {
         script(directory).and("down").run();

@@ -7,13 +7,13 @@ import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
 
-/** A disruption budget of another owner, which allows no disruption of an ensemble until it is lifted. */
+/** A third party's PDB that blocks all disruptions of an ensemble until it is lifted. */
 public record Freeze(KubernetesClient client, PodDisruptionBudget budget) {
     public static final String NAME = "freeze";
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    /** Creates the budget, and waits until the API server counts its pods. */
+    /** Creates the PDB, and waits until its status counts the pods. */
     public static Freeze of(Stage stage, Ensemble ensemble) {
         PodDisruptionBudget budget = new PodDisruptionBudgetBuilder()
                 .withNewMetadata()
@@ -37,7 +37,7 @@ public record Freeze(KubernetesClient client, PodDisruptionBudget budget) {
         return new Freeze(stage.client(), budget);
     }
 
-    /** Deletes the budget. */
+    /** Deletes the PDB. */
     public void lift() {
         client.resource(budget).delete();
     }

@@ -5,12 +5,14 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A repository that teams push to: a bare repository, which is served, and a clone in which commits are made. */
+/**
+ * A repository that teams push to. It consists of a bare repository, which is served, and a clone for making commits.
+ */
 public final class GitRepo {
     private final Path bare;
     private final Path clone;
 
-    /** Creates both in a directory. */
+    /** Creates the bare repository and the clone in this directory. */
     public GitRepo(Path directory) {
         bare = directory.resolve("config.git");
         clone = directory.resolve("clone");
@@ -23,7 +25,6 @@ public final class GitRepo {
         git("checkout", "--quiet", "-B", "main");
     }
 
-    /** The bare repository, which a server serves. */
     Path bare() {
         return bare;
     }
@@ -44,7 +45,7 @@ public final class GitRepo {
         return this;
     }
 
-    /** Commits all that was written and removed, pushes it, and returns the commit's id. */
+    /** Commits and pushes all changes, and returns the commit id. */
     public String push(String message) {
         git("add", "--all");
         git("commit", "--quiet", "--allow-empty", "--message", message);

@@ -14,7 +14,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Serves a repository by Git's smart HTTP protocol from this machine, and can be stopped for a while. */
+/** Serves a repository over Git's smart HTTP protocol from this machine. Tests can stop and restart the server. */
 public final class GitServer implements AutoCloseable {
     private final GitRepo repository;
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -38,7 +38,7 @@ public final class GitServer implements AutoCloseable {
         }
     }
 
-    /** The address of the repository, for pods. */
+    /** The URL at which pods reach the repository. */
     public String url() {
         return "http://" + TestCluster.gitHost() + ":" + port() + "/config.git";
     }
@@ -47,12 +47,12 @@ public final class GitServer implements AutoCloseable {
         return server.getAddress().getPort();
     }
 
-    /** Stops answering at this address. */
+    /** Stops listening. */
     public void goAway() {
         server.stop(0);
     }
 
-    /** Answers again at the same address. */
+    /** Listens again on the same port. */
     public void comeBack() {
         server = listen(port());
     }
@@ -69,7 +69,7 @@ public final class GitServer implements AutoCloseable {
                 try (OutputStream input = backend.getOutputStream()) {
                     exchange.getRequestBody().transferTo(input);
                 }
-                answer(exchange, new BufferedInputStream(backend.getInputStream()));
+                respond(exchange, new BufferedInputStream(backend.getInputStream()));
             } finally {
                 backend.destroyForcibly();
             }
@@ -87,18 +87,18 @@ public final class GitServer implements AutoCloseable {
         cgi.put("GIT_HTTP_EXPORT_ALL", "1");
         cgi.put("REQUEST_METHOD", exchange.getRequestMethod());
         cgi.put("PATH_INFO", exchange.getRequestURI().getPath());
-        putIfThere(cgi, "QUERY_STRING", exchange.getRequestURI().getRawQuery());
-        putIfThere(cgi, "CONTENT_TYPE", exchange.getRequestHeaders().getFirst("Content-Type"));
-        putIfThere(cgi, "HTTP_CONTENT_ENCODING", exchange.getRequestHeaders().getFirst("Content-Encoding"));
-        putIfThere(cgi, "GIT_PROTOCOL", exchange.getRequestHeaders().getFirst("Git-Protocol"));
+        putOrEmpty(cgi, "QUERY_STRING", exchange.getRequestURI().getRawQuery());
+        putOrEmpty(cgi, "CONTENT_TYPE", exchange.getRequestHeaders().getFirst("Content-Type"));
+        putOrEmpty(cgi, "HTTP_CONTENT_ENCODING", exchange.getRequestHeaders().getFirst("Content-Encoding"));
+        putOrEmpty(cgi, "GIT_PROTOCOL", exchange.getRequestHeaders().getFirst("Git-Protocol"));
         return builder.start();
     }
 
-    private static void putIfThere(Map<String, String> cgi, String name, String value) {
+    private static void putOrEmpty(Map<String, String> cgi, String name, String value) {
         cgi.put(name, value == null ? "" : value);
     }
 
-    private static void answer(HttpExchange exchange, InputStream output) throws IOException {
+    private static void respond(HttpExchange exchange, InputStream output) throws IOException {
         int status = 200;
         for (String line = readLine(output); !line.isEmpty(); line = readLine(output)) {
             String[] header = line.split(": ", 2);

@@ -19,16 +19,16 @@ class GitServerTest {
         String first = repository.write("a/b.yaml", "a: 1\n").push("One");
         try (GitServer server = new GitServer(repository)) {
             String url = "http://127.0.0.1:" + server.port() + "/config.git";
-            // When it runs, then it serves
+            // When the server runs, then it serves the repository
             Command.of("git", "clone", "--quiet", url, "clone").in(directory).run();
             assertThat(directory.resolve("clone/a/b.yaml")).hasContent("a: 1\n");
             assertThat(server.packsServed()).isPositive();
             assertThat(heads(url)).contains(first);
-            // When it is stopped, then it does not answer
+            // When the server is stopped, then requests fail
             server.goAway();
             String second = repository.remove("a").push("Two");
             assertThatThrownBy(() -> heads(url)).isInstanceOf(IllegalStateException.class);
-            // When it runs again, then it serves what was pushed meanwhile
+            // When the server runs again, then it serves the commits pushed in the meantime
             server.comeBack();
             assertThat(heads(url)).contains(second);
         }

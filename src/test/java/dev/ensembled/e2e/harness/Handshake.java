@@ -12,9 +12,9 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Begins a TLS handshake to learn with which certificate a server identifies itself. Accepts any certificate. */
+/** Starts a TLS handshake to read a server's certificate. Accepts any certificate. */
 public final class Handshake extends X509ExtendedTrustManager {
-    private static final int MILLIS = 5_000;
+    private static final int TIMEOUT_MILLIS = 5_000;
 
     private final AtomicReference<X509Certificate> presented = new AtomicReference<>();
 
@@ -27,11 +27,11 @@ public final class Handshake extends X509ExtendedTrustManager {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(null, new TrustManager[] {handshake}, null);
             try (SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(address, port)) {
-                socket.setSoTimeout(MILLIS);
+                socket.setSoTimeout(TIMEOUT_MILLIS);
                 socket.startHandshake();
             }
         } catch (IOException e) {
-            // The server refuses a client without a certificate, after it has presented its own
+            // The server rejects a client without a certificate, but only after presenting its own
             return Optional.ofNullable(handshake.presented.get());
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);

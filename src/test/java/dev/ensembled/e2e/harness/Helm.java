@@ -3,7 +3,7 @@ package dev.ensembled.e2e.harness;
 import dev.ensembled.Tools;
 import java.util.List;
 
-/** The program helm. */
+/** Runs the helm CLI. */
 public final class Helm {
     private Helm() {}
 

@@ -7,8 +7,8 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * An admission webhook of a third party that rewrites the images of new pods, and of StatefulSets at each write, as
- * policy engines do for mirrors. It removes the registry's name; nodes resolve the result to the same image.
+ * A third-party admission webhook that rewrites images, as policy engines do for registry mirrors. It applies to new
+ * pods and to every write of a StatefulSet. It strips the registry's name, so nodes still resolve the same image.
  */
 public final class ImageWebhook implements AutoCloseable {
     private static final String REGISTRY = "docker.io/";
@@ -37,7 +37,7 @@ public final class ImageWebhook implements AutoCloseable {
         return patch;
     }
 
-    /** How many images it has rewritten. */
+    /** The number of images rewritten so far. */
     public int rewrites() {
         return rewrites.get();
     }

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A Kafka broker on this machine that keeps its metadata in an ensemble, and the tools that Kafka has for tests of it. */
+/** A local Kafka broker that keeps its metadata in an ensemble, with Kafka's own test tools. */
 public final class KafkaBroker implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -24,10 +24,10 @@ public final class KafkaBroker implements AutoCloseable {
     private final List<Process> processes = new ArrayList<>();
 
     /**
-     * Starts a broker and waits until it is registered.
+     * Starts a broker and waits until it has registered.
      *
-     * @param directory for its data and logs
-     * @param zooKeeper where the ensemble serves clients
+     * @param directory where the broker keeps its data and logs
+     * @param zooKeeper the ensemble's client address
      */
     public KafkaBroker(Path directory, String zooKeeper) {
         this.directory = directory;
@@ -47,7 +47,7 @@ public final class KafkaBroker implements AutoCloseable {
         start("kafka.Kafka", configuration().toString());
         await("the broker is registered; see " + directory)
                 .atMost(TIMEOUT)
-                .ignoreExceptions() // the tool fails while there is no registration
+                .ignoreExceptions() // the tool fails until the broker has registered
                 .until(() -> registration().contains("ephemeralOwner"));
     }
 
@@ -76,7 +76,7 @@ public final class KafkaBroker implements AutoCloseable {
         }
     }
 
-    /** When and by which session the broker was registered; another text means that it lost its session. */
+    /** The zxid and session of the broker's registration. A change means that the broker lost its session. */
     public String registration() {
         return tool("org.apache.zookeeper.ZooKeeperMain", "-server", zooKeeper, "stat", "/brokers/ids/0")
                 .lines()
@@ -89,7 +89,7 @@ public final class KafkaBroker implements AutoCloseable {
         tool("org.apache.kafka.tools.TopicCommand", "--bootstrap-server", address, "--create", "--topic", name);
     }
 
-    /** Starts to send 200 messages a second, until {@link #stop}. */
+    /** Starts producing 200 messages per second, until {@link #stop}. */
     public Process produce(String topic) {
         return start(
                 "org.apache.kafka.tools.VerifiableProducer",
@@ -101,7 +101,7 @@ public final class KafkaBroker implements AutoCloseable {
                 "200");
     }
 
-    /** Ends the producer, and returns what it printed: one event in JSON a line. */
+    /** Stops the producer, and returns its output: one JSON event per line. */
     public List<String> stop(Process producer) {
         try {
             producer.destroy();
@@ -117,7 +117,7 @@ public final class KafkaBroker implements AutoCloseable {
         }
     }
 
-    /** How many messages a topic of one partition has. */
+    /** The number of messages in a single-partition topic. */
     public long messages(String topic) {
         String offset = tool("org.apache.kafka.tools.GetOffsetShell", "--bootstrap-server", address, "--topic", topic)
                 .strip();

@@ -4,24 +4,24 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Which servers reported that they lead, in order of time. */
+/** The servers that reported being the leader, in chronological order. */
 public record LeaderTimeline(List<Sighting> sightings) {
     public LeaderTimeline {
         sightings = List.copyOf(sightings);
     }
 
-    /** A report of a server that it leads, in this epoch. */
+    /** A server's report that it is the leader of this epoch. */
     public record Sighting(long nanos, String pod, long epoch) {}
 
     /**
-     * Counts epochs: each epoch has one leader, and each new leader has a new epoch, so that a leader's return counts
-     * too.
+     * Counts epochs rather than pods, so that the re-election of the same leader counts too. Each epoch has exactly one
+     * leader.
      */
     public int leaderChanges() {
         return (int) sightings.stream().mapToLong(Sighting::epoch).distinct().count() - 1;
     }
 
-    /** The longest time in which no server reported that it leads. */
+    /** The longest period in which no server reported being the leader. */
     public Duration longestWithoutLeader() {
         return Duration.ofNanos(IntStream.range(1, sightings.size())
                 .mapToLong(i -> sightings.get(i).nanos() - sightings.get(i - 1).nanos())

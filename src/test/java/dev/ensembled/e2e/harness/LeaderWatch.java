@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Asks every server about every 20 ms whether it leads. */
+/** Polls every server about every 50 ms to see whether it is the leader. */
 public final class LeaderWatch implements AutoCloseable {
     private static final int PERIOD_MILLIS = 50;
 
@@ -16,8 +16,10 @@ public final class LeaderWatch implements AutoCloseable {
     private volatile boolean closed;
 
     /**
+     * Starts polling.
+     *
      * @param pods the names of the servers' pods
-     * @param addresses where they are at the moment, by name
+     * @param addresses supplies their current addresses, by pod name
      */
     public LeaderWatch(Iterable<String> pods, Supplier<Map<String, String>> addresses) {
         for (String pod : pods) {
@@ -34,7 +36,7 @@ public final class LeaderWatch implements AutoCloseable {
             if (address != null) {
                 ServerWords.ask(address, "srvr")
                         .flatMap(ServerWords::leadingEpoch)
-                        .ifPresent(epoch -> saw(new LeaderTimeline.Sighting(System.nanoTime(), pod, epoch)));
+                        .ifPresent(epoch -> addSighting(new LeaderTimeline.Sighting(System.nanoTime(), pod, epoch)));
             }
             if (!Pause.millis(PERIOD_MILLIS)) {
                 return;
@@ -42,7 +44,7 @@ public final class LeaderWatch implements AutoCloseable {
         }
     }
 
-    private synchronized void saw(LeaderTimeline.Sighting sighting) {
+    private synchronized void addSighting(LeaderTimeline.Sighting sighting) {
         sightings.add(sighting);
     }
 
@@ -54,11 +56,11 @@ public final class LeaderWatch implements AutoCloseable {
                 .toList());
     }
 
-    synchronized boolean seesOne() {
+    synchronized boolean hasSeenLeader() {
         return !sightings.isEmpty();
     }
 
-    /** The pod that was last observed to lead, within the last second. */
+    /** The pod most recently seen as the leader, within the last second. */
     public String leader() {
         long now = System.nanoTime();
         List<LeaderTimeline.Sighting> last =

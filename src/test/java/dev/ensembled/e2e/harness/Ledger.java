@@ -13,8 +13,8 @@ import java.util.concurrent.TimeoutException;
 import org.apache.zookeeper.KeeperException.Code;
 
 /**
- * Four clients that write all the time, the record of their acknowledged writes, and the check that these are on the
- * servers.
+ * Runs four clients that write continuously, records their acknowledged writes, and checks that the servers have those
+ * writes.
  */
 public final class Ledger implements AutoCloseable {
     private static final int WRITERS = 4;
@@ -24,16 +24,16 @@ public final class Ledger implements AutoCloseable {
 
     private Ledger() {}
 
-    /** Starts to write through this address, and returns after all writers have written. */
+    /** Starts writing to this address, and returns once every writer has written. */
     public static Ledger open(String address) {
         return open(address, Duration.ofMillis(25));
     }
 
-    /** The same, with this pause of each writer after a write. */
+    /** Like {@link #open(String)}, with this pause between the writes of each writer. */
     public static Ledger open(String address, Duration pause) {
         Ledger ledger = new Ledger();
         String root = "/ledger-" + UUID.randomUUID();
-        makeParents(address, root);
+        createParents(address, root);
         for (int i = 0; i < WRITERS; i++) {
             Writer writer = new Writer(address, root + "/" + i, pause);
             Thread thread = new Thread(writer, "writer-" + i);
@@ -42,15 +42,15 @@ public final class Ledger implements AutoCloseable {
             ledger.writers.add(writer);
             ledger.threads.add(thread);
         }
-        await("every writer writes").atMost(Duration.ofSeconds(30)).until(ledger::allWrite);
+        await("every writer writes").atMost(Duration.ofSeconds(30)).until(ledger::allHaveWritten);
         return ledger;
     }
 
-    private boolean allWrite() {
+    private boolean allHaveWritten() {
         return writers.stream().noneMatch(writer -> writer.acknowledged().isEmpty());
     }
 
-    private static void makeParents(String address, String root) {
+    private static void createParents(String address, String root) {
         List<String> paths = new ArrayList<>(List.of(root));
         for (int i = 0; i < WRITERS; i++) {
             paths.add(root + "/" + i);
@@ -87,7 +87,7 @@ public final class Ledger implements AutoCloseable {
         return writers.stream().mapToInt(w -> w.acknowledged().size()).sum();
     }
 
-    /** The acknowledged writes that each server does not have after a sync.  */
+    /** The acknowledged writes that are missing from any of these servers after a sync. */
     public List<String> missingFrom(Collection<String> servers) {
         return servers.stream().flatMap(server -> missingFrom(server).stream()).toList();
     }
@@ -96,17 +96,17 @@ public final class Ledger implements AutoCloseable {
         List<String> missing = new ArrayList<>();
         for (Writer writer : writers) {
             List<Writer.Write> acknowledged = writer.acknowledged();
-            Set<String> has = new HashSet<>(childrenAfterSync(server, writer.parent()));
+            Set<String> present = new HashSet<>(childrenAfterSync(server, writer.parent()));
             acknowledged.stream()
                     .map(Writer.Write::name)
-                    .filter(name -> !has.contains(name))
+                    .filter(name -> !present.contains(name))
                     .map(name -> server + writer.parent() + "/" + name)
                     .forEach(missing::add);
         }
         return missing;
     }
 
-    /** The names of the children of a znode that this server has after a sync. */
+    /** The names of a znode's children on this server, after a sync. */
     public static List<String> childrenAfterSync(String server, String path) {
         List<String> children = new ArrayList<>();
         await("a synced answer of " + server).atMost(Duration.ofSeconds(30)).until(() -> {

@@ -41,11 +41,11 @@ public final class LongSession implements AutoCloseable {
                 config);
     }
 
-    /** Opens a session with the server at this address, and with no other. */
+    /** Opens a session that connects only to this server. */
     public static LongSession with(String address) {
         try {
             LongSession session = new LongSession(address);
-            await("a session").atMost(TIMEOUT).until(session::makeItsNode);
+            await("a session").atMost(TIMEOUT).until(session::createNode);
             session.id = session.handle.getSessionId();
             return session;
         } catch (IOException e) {
@@ -53,16 +53,16 @@ public final class LongSession implements AutoCloseable {
         }
     }
 
-    private boolean makeItsNode() throws KeeperException, InterruptedException {
+    private boolean createNode() throws KeeperException, InterruptedException {
         try {
             handle.create(path, new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
             return true;
         } catch (ConnectionLossException e) {
-            return handleHasNode();
+            return nodeExists();
         }
     }
 
-    private boolean handleHasNode() throws KeeperException, InterruptedException {
+    private boolean nodeExists() throws KeeperException, InterruptedException {
         try {
             return handle.exists(path, false) != null;
         } catch (ConnectionLossException e) {
@@ -70,13 +70,13 @@ public final class LongSession implements AutoCloseable {
         }
     }
 
-    /** Whether the session is still the same, and its znode exists and belongs to it. */
+    /** Whether the original session is still alive and owns its ephemeral znode. */
     public boolean lives() {
-        await("an answer of the session's server").atMost(TIMEOUT).until(() -> expired.get() || handleHasNode());
-        return !expired.get() && handle.getSessionId() == id && ownerOfItsNode() == id;
+        await("an answer of the session's server").atMost(TIMEOUT).until(() -> expired.get() || nodeExists());
+        return !expired.get() && handle.getSessionId() == id && nodeOwner() == id;
     }
 
-    private long ownerOfItsNode() {
+    private long nodeOwner() {
         try {
             Stat stat = handle.exists(path, false);
             return stat == null ? 0 : stat.getEphemeralOwner();

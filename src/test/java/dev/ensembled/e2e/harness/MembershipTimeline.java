@@ -9,18 +9,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The memberships that servers reported, each once, in the order in which they were committed. */
+/** The distinct memberships that servers reported, in commit order. */
 public record MembershipTimeline(List<ReportedMembership> reports) {
     public MembershipTimeline {
         reports = List.copyOf(reports);
     }
 
     /**
-     * A membership.
+     * A committed membership.
      *
      * @param at when it was first reported
-     * @param version of the configuration
-     * @param roles by the members' ids: participant or observer
+     * @param version the configuration version
+     * @param roles participant or observer, by member id
      */
     public record ReportedMembership(Instant at, long version, Map<Integer, String> roles) {
         public ReportedMembership {
@@ -39,7 +39,7 @@ public record MembershipTimeline(List<ReportedMembership> reports) {
 
     /** The number of members in each membership, in order. */
     public List<Integer> members() {
-        return reports.stream().map(one -> one.roles().size()).toList();
+        return reports.stream().map(report -> report.roles().size()).toList();
     }
 
     /** For each change, the members that it affected. */
@@ -56,20 +56,19 @@ public record MembershipTimeline(List<ReportedMembership> reports) {
         return changes;
     }
 
-    /** When a member was removed for the last time; empty if it is a member at the end. */
+    /** When a member was last removed; empty if it is in the final membership. */
     public Optional<Instant> withoutSince(int member) {
         Optional<Instant> since = Optional.empty();
-        for (ReportedMembership one : reports) {
-            if (one.roles().containsKey(member)) {
+        for (ReportedMembership report : reports) {
+            if (report.roles().containsKey(member)) {
                 since = Optional.empty();
             } else if (since.isEmpty()) {
-                since = Optional.of(one.at());
+                since = Optional.of(report.at());
             }
         }
         return since;
     }
 
-    /** The last membership. */
     public Map<Integer, String> last() {
         return new TreeMap<>(reports.get(reports.size() - 1).roles());
     }

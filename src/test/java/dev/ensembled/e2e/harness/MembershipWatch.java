@@ -21,7 +21,7 @@ public final class MembershipWatch implements AutoCloseable {
     private final AtomicBoolean closed = new AtomicBoolean();
     private final Thread thread;
 
-    /** @param addresses where the servers are at the moment */
+    /** Starts polling the servers at the addresses that the supplier currently returns. */
     public MembershipWatch(Supplier<Collection<String>> addresses) {
         thread = new Thread(
                 () -> {
@@ -35,14 +35,14 @@ public final class MembershipWatch implements AutoCloseable {
     }
 
     private void probe(String address) {
-        ServerWords.ask(address, "conf").ifPresent(this::hear);
+        ServerWords.ask(address, "conf").ifPresent(this::parse);
     }
 
-    private synchronized void hear(String conf) {
+    private synchronized void parse(String conf) {
         Map<Integer, String> roles = SERVER.matcher(conf)
                 .results()
                 .collect(Collectors.toMap(match -> Integer.valueOf(match.group(1)), match -> match.group(2)));
-        // A server that has no configuration yet, or only the one for its own start, does not report a committed one.
+        // Skips servers that have no configuration yet, or only their startup configuration: neither is committed.
         VERSION.matcher(conf)
                 .results()
                 .map(match -> Long.parseUnsignedLong(match.group(1), 16))

@@ -11,13 +11,13 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.function.Function;
 
-/** An admission webhook of a third party that changes the new pods of a namespace, and its StatefulSets at each write. */
+/** A third-party admission webhook that mutates a namespace's new pods, and its StatefulSets on every write. */
 public final class MutatingWebhook implements AutoCloseable {
     private final KubernetesClient client;
     private final WebhookServer server;
     private final MutatingWebhookConfiguration registration;
 
-    /** @param patch from an object to the JSON patch for it */
+    /** Registers a webhook that applies the JSON patch which the function returns for each object. */
     public MutatingWebhook(KubernetesClient client, String namespace, Function<JsonNode, JsonNode> patch)
             throws Exception {
         this.client = client;

@@ -21,7 +21,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/** Saves and restores an ensemble as namespace backup tools do. It saves each pod at the worst time: while it has a start permit. */
+/**
+ * Backs up and restores an ensemble as namespace backup tools do. Each pod is saved at the worst moment: while it has a
+ * start permit.
+ */
 public final class NamespaceBackup implements AutoCloseable, ResourceEventHandler<Pod> {
     private final KubernetesClient client;
     private final String namespace;
@@ -81,7 +84,9 @@ public final class NamespaceBackup implements AutoCloseable, ResourceEventHandle
         return client.pods().inNamespace(namespace).withLabels(labels).list().getItems();
     }
 
-    /** Deletes the StatefulSet with its pods, and restores them in the order of Velero: claims, pods, and then their controller. */
+    /**
+     * Deletes the StatefulSet and its pods, and restores them in Velero's order: PVCs, pods, and then their controller.
+     */
     public void restore(boolean onBlankVolumes) {
         StatefulSet set = client.apps()
                 .statefulSets()

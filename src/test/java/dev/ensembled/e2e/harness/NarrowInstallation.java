@@ -17,8 +17,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The daemon as k8s/overlays/namespaces installs it, without a Git source: in its own namespace, with rights in a namespace for
- * ensembles only and in one with other workloads. The overlay is adapted as its comments say.
+ * The daemon as k8s/overlays/namespaces installs it, without a Git source. It runs in its own namespace, and has
+ * permissions in two others: one dedicated to ensembles, and one shared with other workloads. The overlay is adapted as
+ * its comments instruct.
  */
 public final class NarrowInstallation implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -72,10 +73,7 @@ public final class NarrowInstallation implements AutoCloseable {
         return "system:serviceaccount:" + home + ":ensembled";
     }
 
-    /**
-     * The whole health report, whether it is good or not; through port forwarding, since the port is closed to the
-     * network.
-     */
+    /** The full health report, whatever its status. Uses port forwarding, because the port is closed to the network. */
     public String health() {
         String pod = client.pods()
                 .inNamespace(home)
@@ -124,9 +122,9 @@ public final class NarrowInstallation implements AutoCloseable {
             replace(kustomization, "namespace: zookeeper", "namespace: " + namespace);
             replace(kustomization, "ensembled-system", home);
         }
-        Path rights = overlay.resolve(shared).resolve("kustomization.yaml");
-        replace(rights, "production-super", ensemble + "-super");
-        replace(rights, EVERY_SECRET, "");
+        Path permissions = overlay.resolve(shared).resolve("kustomization.yaml");
+        replace(permissions, "production-super", ensemble + "-super");
+        replace(permissions, EVERY_SECRET, "");
         Path kustomization = overlay.resolve("kustomization.yaml");
         int colon = TestCluster.image().lastIndexOf(':');
         replace(kustomization, "  - zookeeper\n", "  - " + dedicated + "\n  - " + shared + "\n");

@@ -6,9 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/** Damages files of a transaction log. */
+/** Corrupts transaction log files. */
 final class Nonsense {
-    /** The prefix of the names of the ledger's znodes. */
+    /** The path prefix of the ledger's znodes. */
     private static final byte[] NAME = "/ledger-".getBytes(StandardCharsets.US_ASCII);
 
     private static final int BLOCK = 4096;
@@ -16,9 +16,9 @@ final class Nonsense {
     private Nonsense() {}
 
     /**
-     * Changes the name in a transaction in the middle of the written part, so that its checksum is wrong. If the mark at
-     * the end of a transaction were damaged too, ZooKeeper would consider the log to end there, and fetch the rest from
-     * the leader.
+     * Overwrites the path of a transaction in the middle of the log, so that its checksum is wrong. The end-of-record
+     * marker stays intact; otherwise ZooKeeper would treat it as the end of the log, and fetch the rest from the
+     * leader.
      */
     static void intoTheMiddleOf(Path path) throws IOException {
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
@@ -36,7 +36,7 @@ final class Nonsense {
         }
     }
 
-    /** Finds the end of the written part; the log file is longer, since its space is reserved with zeros. */
+    /** Finds the end of the written part. The file is longer, because it is preallocated with zeros. */
     private static long written(RandomAccessFile file) throws IOException {
         byte[] block = new byte[BLOCK];
         byte[] zeros = new byte[BLOCK];

@@ -16,10 +16,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 
 /**
- * Simulates storage whose file systems grow only when they are mounted again, for existing claims. It writes what a
- * resizer reports after a disk has grown and, for each pod that replaces another, what the kubelet reports after it has
- * grown the file system. The PersistentVolumes keep their size; otherwise the kubelets would do the rest under the
- * running servers.
+ * Simulates storage that supports only offline expansion, for existing PVCs: a file system grows only when it is
+ * remounted.
+ *
+ * <p>This class writes the status that a resizer reports after a disk has grown. For each replacement pod, it then
+ * writes the status that the kubelet reports after growing the file system. The PersistentVolumes keep their size;
+ * otherwise the kubelets would finish the expansion while the servers run.
  */
 public final class OfflineStorage implements AutoCloseable, ResourceEventHandler<Pod> {
     private static final String PROVISIONER = "volume.kubernetes.io/storage-provisioner";
@@ -28,21 +30,22 @@ public final class OfflineStorage implements AutoCloseable, ResourceEventHandler
 
     private final KubernetesClient client;
     private final String namespace;
-    /** The UIDs of the pods whose file systems grow with the next pod of the same name. */
+    /** The UIDs, by name, of the pods whose file systems grow when the pod is replaced. */
     private final Map<String, String> pods = new ConcurrentHashMap<>();
 
     private final SharedIndexInformer<Pod> informer;
 
     /**
-     * Takes over the claims: the test cluster's provisioner honors this annotation, and leaves them alone from now on.
+     * Takes over the PVCs by changing their provisioner annotation, so that the test cluster's provisioner ignores
+     * them.
      *
-     * @param uidsOfPods the pods of the claims, by name
+     * @param podUids the UIDs of the PVCs' pods, by name
      */
-    public OfflineStorage(KubernetesClient client, String namespace, Map<String, String> uidsOfPods) {
+    public OfflineStorage(KubernetesClient client, String namespace, Map<String, String> podUids) {
         this.client = client;
         this.namespace = namespace;
-        pods.putAll(uidsOfPods);
-        uidsOfPods.keySet().forEach(pod -> client.persistentVolumeClaims()
+        pods.putAll(podUids);
+        podUids.keySet().forEach(pod -> client.persistentVolumeClaims()
                 .inNamespace(namespace)
                 .withName(claim(pod))
                 .edit(claim -> new PersistentVolumeClaimBuilder(claim)
@@ -60,21 +63,21 @@ public final class OfflineStorage implements AutoCloseable, ResourceEventHandler
     /** Reports that the disks have grown, and that the file systems wait for a remount. */
     public void growDisks() {
         Instant since = Instant.now().minus(LONG_AGO).truncatedTo(ChronoUnit.SECONDS);
-        tellOfAll(new PersistentVolumeClaimConditionBuilder()
+        setConditionOnAll(new PersistentVolumeClaimConditionBuilder()
                 .withType("FileSystemResizePending")
                 .withLastTransitionTime(since.toString()));
     }
 
     /** Reports with this message that the disks cannot grow, as Kubernetes does for a resizer that gave up. */
-    public void refuse(String words) {
-        tellOfAll(new PersistentVolumeClaimConditionBuilder()
+    public void refuse(String message) {
+        setConditionOnAll(new PersistentVolumeClaimConditionBuilder()
                 .withType("ControllerResizeError")
-                .withMessage(words));
+                .withMessage(message));
     }
 
-    private void tellOfAll(PersistentVolumeClaimConditionBuilder condition) {
+    private void setConditionOnAll(PersistentVolumeClaimConditionBuilder condition) {
         pods.keySet()
-                .forEach(pod -> tell(pod, claim -> new PersistentVolumeClaimBuilder(claim)
+                .forEach(pod -> editClaimStatus(pod, claim -> new PersistentVolumeClaimBuilder(claim)
                         .editStatus()
                         .withConditions(condition.withStatus("True").build())
                         .endStatus()
@@ -87,7 +90,7 @@ public final class OfflineStorage implements AutoCloseable, ResourceEventHandler
         String before = pods.get(name);
         if (before != null && !before.equals(pod.getMetadata().getUid())) {
             pods.remove(name);
-            tell(name, claim -> new PersistentVolumeClaimBuilder(claim)
+            editClaimStatus(name, claim -> new PersistentVolumeClaimBuilder(claim)
                     .editStatus()
                     .withCapacity(claim.getSpec().getResources().getRequests())
                     .withConditions(List.of())
@@ -96,7 +99,7 @@ public final class OfflineStorage implements AutoCloseable, ResourceEventHandler
         }
     }
 
-    private void tell(String pod, UnaryOperator<PersistentVolumeClaim> status) {
+    private void editClaimStatus(String pod, UnaryOperator<PersistentVolumeClaim> status) {
         client.persistentVolumeClaims()
                 .inNamespace(namespace)
                 .withName(claim(pod))
@@ -105,7 +108,7 @@ public final class OfflineStorage implements AutoCloseable, ResourceEventHandler
 
     @Override
     public void onUpdate(Pod before, Pod pod) {
-        onAdd(pod); // an informer that was disconnected reports another pod this way
+        onAdd(pod); // after a disconnect, an informer reports a replaced pod as an update
     }
 
     @Override

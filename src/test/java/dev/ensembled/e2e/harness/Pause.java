@@ -1,10 +1,10 @@
 package dev.ensembled.e2e.harness;
 
-/** A sleep for loops that end when their thread is interrupted. */
+/** A sleep for loops that stop when their thread is interrupted. */
 final class Pause {
     private Pause() {}
 
-    /** Returns false if the thread was interrupted: the loop ends. */
+    /** Sleeps, and returns false if the thread was interrupted. */
     static boolean millis(int millis) {
         try {
             Thread.sleep(millis);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** The real Argo CD, Flux or cert-manager for one class of scenarios, with a Git repository of its own: see docs/testing.md. */
+/** Runs the real Argo CD, Flux or cert-manager for one test class, with its own Git repository; see docs/testing.md. */
 public final class Peer implements BeforeAllCallback, AfterTestExecutionCallback, AfterAllCallback {
     /** The environment variable with the path of the script that starts the controllers. */
     public static final String SCRIPT = "ENSEMBLED_TEST_PEERS";
@@ -42,7 +42,7 @@ public final class Peer implements BeforeAllCallback, AfterTestExecutionCallback
     private GitRepo repository;
     private GitServer git;
 
-    /** @param name argocd, flux or cert-manager */
+    /** Creates the peer with this name: argocd, flux or cert-manager. */
     public Peer(String name) {
         this.name = name;
     }
@@ -88,19 +88,22 @@ public final class Peer implements BeforeAllCallback, AfterTestExecutionCallback
         return git.url();
     }
 
-    /** Applies objects, which are deleted before the controllers stop: only those remove their finalizers. */
+    /**
+     * Applies objects. They are deleted before the controllers stop, because only the controllers remove their
+     * finalizers.
+     */
     public void apply(String yaml) throws IOException {
         Path file = Files.writeString(Files.createTempFile(directory, "applied", ".yaml"), yaml);
         applied.push(file);
         TestCluster.kubectl("apply", "-f", file.toString()).run();
     }
 
-    /** Returns the object at this path of the API; an empty object if there is none. */
+    /** Returns the object at this API path; an empty object if there is none. */
     public JsonNode get(String path) throws IOException {
         return JSON.readTree(Objects.requireNonNullElse(client.raw(path), "{}"));
     }
 
-    /** Waits until the object at this path of the API meets a condition, and returns the object. */
+    /** Waits until the object at this API path meets a condition, and returns the object. */
     public JsonNode awaitThat(String description, String path, Predicate<JsonNode> condition) {
         return await(description)
                 .atMost(TIMEOUT)
@@ -118,7 +121,9 @@ public final class Peer implements BeforeAllCallback, AfterTestExecutionCallback
                 .replace("replicas: 1", "replicas: 0");
     }
 
-    /** Follows the manual to take an ensemble from ensembled's Git source, and pushes its file to this repository. */
+    /**
+     * Follows the manual to take an ensemble over from ensembled's Git source, and pushes its file to this repository.
+     */
     public String takeOver(Stage stage, Ensemble ensemble, EnsembleFile file, String fieldManager) throws IOException {
         stage.repository().remove(file.path()).push("Hand over");
         stage.daemon().hint();

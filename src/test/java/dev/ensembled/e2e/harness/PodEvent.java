@@ -7,11 +7,11 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A pod as the API server reported it once.
+ * One watch event of a pod.
  *
- * @param at when the report was received
- * @param evicted whether the pod leaves by the Eviction API
- * @param restarts of its containers, in place
+ * @param at when the event was received
+ * @param evicted whether the pod is being evicted through the Eviction API
+ * @param restarts the number of in-place container restarts
  */
 public record PodEvent(
         Instant at,
@@ -60,12 +60,12 @@ public record PodEvent(
                         && (reason == null || reason.equals(c.getReason())));
     }
 
-    /** Whether the pod may serve. */
+    /** Whether the pod is ready and not terminating. */
     boolean up() {
         return ready && !leaves();
     }
 
-    /** Whether the pod was asked to leave, or left. */
+    /** Whether the pod is terminating or gone. */
     boolean leaves() {
         return terminating || gone;
     }

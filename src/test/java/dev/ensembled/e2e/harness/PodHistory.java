@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What happened to the pods of one StatefulSet.
+ * The events of one StatefulSet's pods over a period.
  *
- * @param before the last known event of each pod at the start, by name
+ * @param before each pod's last event before the period, by pod name
  */
 public record PodHistory(Map<String, PodEvent> before, List<PodEvent> events) {
     public PodHistory {
@@ -23,9 +23,9 @@ public record PodHistory(Map<String, PodEvent> before, List<PodEvent> events) {
     }
 
     /**
-     * A pod that was asked to leave, or left.
+     * The eviction or deletion of a pod.
      *
-     * @param othersDown the pods that were not up at that time
+     * @param othersDown the other pods that were down at that time
      */
     public record Takedown(Instant at, String pod, String uid, boolean evicted, Set<String> othersDown) {}
 
@@ -44,42 +44,42 @@ public record PodHistory(Map<String, PodEvent> before, List<PodEvent> events) {
         return takedowns;
     }
 
-    private static Set<String> down(Map<String, PodEvent> state, PodEvent but) {
+    private static Set<String> down(Map<String, PodEvent> state, PodEvent excluded) {
         Set<String> down = new TreeSet<>();
         state.forEach((pod, event) -> {
-            if (!event.up() && !pod.equals(but.pod())) {
+            if (!event.up() && !pod.equals(excluded.pod())) {
                 down.add(pod);
             }
         });
         return down;
     }
 
-    /** The names of the pods that left, in order. */
+    /** The names of the pods that were taken down, in order. */
     public List<String> order() {
         return takedowns().stream().map(Takedown::pod).toList();
     }
 
     /**
-     * The largest number of pods that were away at the same time: from when they are asked to leave, or leave, until a
-     * pod of that name is up. A pod that only loses its readiness is not away: the kubelet's probes also fail while the
-     * whole machine stands still.
+     * The largest number of pods that were away at the same time. A pod is away from its takedown until a pod with the
+     * same name is up. Losing readiness alone does not count, because the kubelet's probes also fail when the whole
+     * machine stalls.
      */
     public int mostAwayAtOnce() {
         Set<String> away = new HashSet<>();
         before.values().stream().filter(PodEvent::leaves).forEach(e -> away.add(e.pod()));
-        int most = away.size();
+        int max = away.size();
         for (PodEvent event : events) {
             if (event.leaves()) {
                 away.add(event.pod());
             } else if (event.up()) {
                 away.remove(event.pod());
             }
-            most = Math.max(most, away.size());
+            max = Math.max(max, away.size());
         }
-        return most;
+        return max;
     }
 
-    /** The names of pods that were, at some time, not up. */
+    /** The names of the pods that were down at any time. */
     public Set<String> everDown() {
         Set<String> down = new TreeSet<>();
         before.values().stream().filter(e -> !e.up()).forEach(e -> down.add(e.pod()));
@@ -87,17 +87,17 @@ public record PodHistory(Map<String, PodEvent> before, List<PodEvent> events) {
         return down;
     }
 
-    /** When another pod of the same name was first up. */
+    /** When the replacement pod was first up. */
     public Optional<Instant> back(Takedown takedown) {
         return first(takedown, PodEvent::up).map(PodEvent::at);
     }
 
-    /** The time from the request to leave until another pod of the same name was ready. */
+    /** The time from the takedown until the replacement pod was ready. */
     public Optional<Duration> away(Takedown takedown) {
         return first(takedown, event -> event.up()).map(back -> Duration.between(takedown.at(), back.at()));
     }
 
-    /** The phases of the time away, in words. */
+    /** Describes how long each phase of the pod's replacement took. */
     public String parts(Takedown takedown) {
         return "%s: gone after %s, new pod %s, address %s, ready %s"
                 .formatted(
@@ -112,10 +112,10 @@ public record PodHistory(Map<String, PodEvent> before, List<PodEvent> events) {
                         seconds(takedown, first(takedown, PodEvent::up)));
     }
 
-    private Optional<PodEvent> first(Takedown takedown, java.util.function.Predicate<PodEvent> what) {
+    private Optional<PodEvent> first(Takedown takedown, java.util.function.Predicate<PodEvent> condition) {
         return events.stream()
                 .filter(e -> e.pod().equals(takedown.pod()) && !e.uid().equals(takedown.uid()))
-                .filter(e -> !e.at().isBefore(takedown.at()) && what.test(e))
+                .filter(e -> !e.at().isBefore(takedown.at()) && condition.test(e))
                 .findFirst();
     }
 

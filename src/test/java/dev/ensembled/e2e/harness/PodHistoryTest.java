@@ -13,11 +13,10 @@ class PodHistoryTest {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
     @Test
-    void historyShowsTheOrderAndDurationOfAbsences() {
-        // Given two pods, of which one is evicted and comes back
+    void historyShowsTheOrderAndDurationOfTakedowns() {
+        // Given two pods, one of which is evicted and comes back
         PodHistory history =
                 history(leaving(1, "zk-1", "b"), gone(2, "zk-1", "b"), down(3, "zk-1", "b2"), up(7, "zk-1", "b2"));
-        // Then
         assertThat(history.takedowns()).singleElement().satisfies(takedown -> {
             assertThat(takedown.pod()).isEqualTo("zk-1");
             assertThat(takedown.evicted()).isTrue();
@@ -28,7 +27,7 @@ class PodHistoryTest {
     }
 
     @Test
-    void historyShowsASecondPodThatLeavesDuringAnAbsence() {
+    void historyShowsOverlappingTakedowns() {
         PodHistory history = history(leaving(1, "zk-1", "b"), down(2, "zk-1", "b2"), leaving(3, "zk-0", "a"));
         assertThat(history.takedowns().get(1))
                 .extracting(Takedown::pod, Takedown::othersDown)
@@ -37,14 +36,14 @@ class PodHistoryTest {
     }
 
     @Test
-    void podThatLeavesTwiceCountsTwice() {
+    void podThatIsTakenDownTwiceCountsTwice() {
         PodHistory history =
                 history(leaving(1, "zk-1", "b"), up(4, "zk-1", "b2"), leaving(5, "zk-1", "b2"), up(8, "zk-1", "b3"));
         assertThat(history.order()).containsExactly("zk-1", "zk-1");
     }
 
     @Test
-    void aPodThatLosesReadinessIsDownWithoutHavingLeft() {
+    void losingReadinessIsNotATakedown() {
         PodHistory history = history(down(1, "zk-1", "b"), leaving(2, "zk-0", "a"));
         assertThat(history.takedowns()).singleElement().satisfies(takedown -> assertThat(takedown.othersDown())
                 .containsExactly("zk-1"));

@@ -11,10 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * Records what a watch reports about the pods of one StatefulSet from now on; continues after an outage of the API
- * server.
- */
+/** Records the watch events of one StatefulSet's pods. Resumes after an outage of the API server. */
 public final class PodWatch implements AutoCloseable, ResourceEventHandler<Pod> {
     private final List<PodEvent> events = new ArrayList<>();
     private final String statefulSet;
@@ -41,15 +38,15 @@ public final class PodWatch implements AutoCloseable, ResourceEventHandler<Pod> 
     }
 
     private synchronized void record(Pod pod, boolean gone) {
-        boolean ours = pod.getMetadata().getOwnerReferences().stream()
+        boolean owned = pod.getMetadata().getOwnerReferences().stream()
                 .anyMatch(o -> o.getKind().equals("StatefulSet") && o.getName().equals(statefulSet));
         // A pod has no owner while its StatefulSet is being re-created.
-        if (ours || (gone && pod.getMetadata().getName().matches(statefulSet + "-[0-9]+"))) {
+        if (owned || (gone && pod.getMetadata().getName().matches(statefulSet + "-[0-9]+"))) {
             events.add(PodEvent.of(Instant.now(), pod, gone));
         }
     }
 
-    /** All reports from this time on, with the last event of each pod before it. */
+    /** All events since this time, with each pod's last event before it. */
     public synchronized PodHistory since(Instant start) {
         Map<String, PodEvent> before = new HashMap<>();
         events.stream().filter(e -> e.at().isBefore(start)).forEach(e -> before.put(e.pod(), e));
@@ -57,7 +54,7 @@ public final class PodWatch implements AutoCloseable, ResourceEventHandler<Pod> 
                 before, events.stream().filter(e -> !e.at().isBefore(start)).toList());
     }
 
-    /** The pods as they are now, by name. */
+    /** The current pods, by name. */
     public synchronized Map<String, PodEvent> now() {
         Map<String, PodEvent> last = new TreeMap<>();
         events.forEach(e -> last.put(e.pod(), e));

@@ -19,11 +19,15 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 
 /**
- * One connection to one address, which is closed at the first failure. The Java client sleeps for up to a second before
- * it connects again; a new handle does not, so that the measurement is of the ensemble and not of the client.
+ * A single connection to one address, which callers close at the first failure. The Java client sleeps for up to a
+ * second before it reconnects, but a new handle does not. Measurements therefore reflect the ensemble and not the
+ * client.
  */
 final class QuickClient implements AutoCloseable {
-    /** The client's own log, which prints ten lines for each lost connection; held, since loggers are weakly referenced. */
+    /**
+     * Silences the client's log, which prints ten lines for each lost connection. Kept in a field, because loggers are
+     * weakly referenced.
+     */
     private static final Logger CLIENT_LOG = Logger.getLogger("org.apache.zookeeper");
 
     static {
@@ -32,7 +36,7 @@ final class QuickClient implements AutoCloseable {
 
     private static final int SESSION_MILLIS = 10_000;
     private static final int CONNECT_MILLIS = 400;
-    private static final int ANSWER_MILLIS = 1_000;
+    private static final int RESPONSE_MILLIS = 1_000;
 
     private final ZooKeeper handle;
 
@@ -40,7 +44,11 @@ final class QuickClient implements AutoCloseable {
         this.handle = handle;
     }
 
-    /** @throws TimeoutException if no session is established in time */
+    /**
+     * Opens a session.
+     *
+     * @throws TimeoutException if no session is established in time
+     */
     static QuickClient connect(String address) throws TimeoutException, InterruptedException {
         CountDownLatch connected = new CountDownLatch(1);
         ZKClientConfig config = new ZKClientConfig();
@@ -72,57 +80,57 @@ final class QuickClient implements AutoCloseable {
 
     /** Creates a znode with data; any result but OK means that the outcome is unknown. */
     Code create(String path, byte[] data) throws InterruptedException {
-        BlockingQueue<Integer> answer = new ArrayBlockingQueue<>(1);
+        BlockingQueue<Integer> response = new ArrayBlockingQueue<>(1);
         handle.create(
                 path,
                 data,
                 Ids.OPEN_ACL_UNSAFE,
                 CreateMode.PERSISTENT,
-                (int code, String asked, Object context, String name) -> answer.add(code),
+                (int code, String requestedPath, Object context, String name) -> response.add(code),
                 null);
-        return code(answer);
+        return code(response);
     }
 
     /** Replaces the data of a znode; any result but OK means that the outcome is unknown. */
     Code set(String path, byte[] data) throws InterruptedException {
-        BlockingQueue<Integer> answer = new ArrayBlockingQueue<>(1);
-        handle.setData(path, data, -1, (code, asked, context, stat) -> answer.add(code), null);
-        return code(answer);
+        BlockingQueue<Integer> response = new ArrayBlockingQueue<>(1);
+        handle.setData(path, data, -1, (code, requestedPath, context, stat) -> response.add(code), null);
+        return code(response);
     }
 
-    /** Makes the server as recent as the leader. */
+    /** Makes the server catch up with the leader. */
     Code sync() throws InterruptedException {
-        BlockingQueue<Integer> answer = new ArrayBlockingQueue<>(1);
-        handle.sync("/", (code, path, context) -> answer.add(code), null);
-        return code(answer);
+        BlockingQueue<Integer> response = new ArrayBlockingQueue<>(1);
+        handle.sync("/", (code, path, context) -> response.add(code), null);
+        return code(response);
     }
 
-    private static Code code(BlockingQueue<Integer> answer) throws InterruptedException {
-        Integer code = answer.poll(ANSWER_MILLIS, TimeUnit.MILLISECONDS);
+    private static Code code(BlockingQueue<Integer> response) throws InterruptedException {
+        Integer code = response.poll(RESPONSE_MILLIS, TimeUnit.MILLISECONDS);
         return code == null ? Code.OPERATIONTIMEOUT : Code.get(code);
     }
 
     /**
-     * The names of the children of a znode, by the state of the server that is asked; empty if it does not have that znode.
+     * The names of a znode's children on the connected server; empty if the server does not have that znode.
      *
-     * @throws TimeoutException if it does not answer, which says nothing of its state
+     * @throws TimeoutException if the server does not respond, which says nothing about its data
      */
     List<String> children(String path) throws InterruptedException, TimeoutException {
-        BlockingQueue<Optional<List<String>>> answer = new ArrayBlockingQueue<>(1);
+        BlockingQueue<Optional<List<String>>> response = new ArrayBlockingQueue<>(1);
         handle.getChildren(
                 path,
                 false,
-                (code, asked, context, names) ->
-                        answer.add(Code.get(code) == Code.NONODE ? Optional.of(List.of()) : Optional.ofNullable(names)),
+                (code, requestedPath, context, names) -> response.add(
+                        Code.get(code) == Code.NONODE ? Optional.of(List.of()) : Optional.ofNullable(names)),
                 null);
-        Optional<List<String>> names = answer.poll(ANSWER_MILLIS * 10L, TimeUnit.MILLISECONDS);
+        Optional<List<String>> names = response.poll(RESPONSE_MILLIS * 10L, TimeUnit.MILLISECONDS);
         if (names == null || names.isEmpty()) {
             throw new TimeoutException("no children of " + path);
         }
         return names.get();
     }
 
-    /** Closes without waiting, since closing asks the server, and the server may be what fails. */
+    /** Closes without waiting, because closing sends a request to a server that may be down. */
     @Override
     public void close() {
         Thread closing = new Thread(

@@ -11,7 +11,7 @@ import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.api.transaction.CuratorOp;
 import org.apache.curator.retry.RetryNTimes;
 
-/** Data that does not compress: for each megabyte, a parent with 1,000 znodes of 1,000 random bytes. */
+/** Incompressible data: for each megabyte, a parent with 1,000 znodes of 1,000 random bytes. */
 public record RandomZnodes(int megabytes) {
     private static final String ROOT = "/random";
     private static final int CHILDREN = 1_000;
@@ -47,7 +47,7 @@ public record RandomZnodes(int megabytes) {
         }
     }
 
-    /** Asserts that a server has all znodes, and compares the data of one below each parent. */
+    /** Asserts that a server has all znodes, and compares the data of one child of each parent. */
     public void requireAt(String address) throws Exception {
         try (CuratorFramework client = client(address)) {
             assertThat(client.getZookeeperClient().getZooKeeper().getAllChildrenNumber(ROOT))

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** A section of the manual, so that a scenario configures an application or types a command as the manual says. */
+/** A section of the manual, from which a scenario takes an application's configuration or a command verbatim. */
 public record Recipe(String text) {
     private static final YAMLMapper YAML = new YAMLMapper();
 
@@ -44,7 +44,7 @@ public record Recipe(String text) {
                 .replace("-n zookeeper", "-n " + namespace);
     }
 
-    /** An ensemble of three voters with the name and the fields of the recipe. */
+    /** An ensemble of three voters with the recipe's name and spec fields. */
     public EnsembleFile file(Stage stage) throws IOException {
         JsonNode resource = YAML.readTree(block("metadata:"));
         EnsembleFile file = stage.file(resource.at("/metadata/name").asText(), 3);

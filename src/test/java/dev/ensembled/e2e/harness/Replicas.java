@@ -11,15 +11,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** The replicas of the daemon in one namespace, and their Lease. */
+/** The daemon's replicas in one namespace, and their Lease. */
 public record Replicas(KubernetesClient client, String namespace) {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String NAME = "ensembled";
 
-    /** The replica that the Lease names: name and UID of its pod. */
+    /** The holder of the Lease, identified by its pod's name and UID. */
     public record Leader(String pod, String uid) {}
 
-    /** Waits until a replica leads whose pod is there and stays, while another one is ready, and returns it. */
+    /**
+     * Waits until the Deployment is stable with two ready replicas, one of which holds the Lease, and returns that
+     * replica.
+     */
     public Leader awaitTwo() {
         await("a replica leads, and another is ready")
                 .atMost(TIMEOUT)
@@ -31,7 +34,7 @@ public record Replicas(KubernetesClient client, String namespace) {
         return leader();
     }
 
-    /** Waits until another replica than this one leads, and returns it. */
+    /** Waits until a different replica holds the Lease, and returns it. */
     public Leader awaitOtherThan(Leader before) {
         await("another replica than " + before.pod() + " leads")
                 .atMost(TIMEOUT)
@@ -41,18 +44,18 @@ public record Replicas(KubernetesClient client, String namespace) {
         return leader();
     }
 
-    /** The replica that leads. */
+    /** The replica that holds the Lease. */
     public Leader leader() {
         String[] identity = spec().getHolderIdentity().split("_", 2);
         return new Leader(identity[0], identity[1]);
     }
 
-    /** How often the leader has changed. */
+    /** How often the Lease has changed hands. */
     public int transitions() {
         return spec().getLeaseTransitions();
     }
 
-    /** How often the containers in the pod of this replica were started again. */
+    /** The restart count of this replica's container. */
     public int restarts(Leader replica) {
         return client.pods()
                 .inNamespace(namespace)
@@ -64,7 +67,7 @@ public record Replicas(KubernetesClient client, String namespace) {
                 .getRestartCount();
     }
 
-    /** Deletes the pod of this replica at once. */
+    /** Deletes this replica's pod without a grace period. */
     public void kill(Leader replica) {
         client.pods()
                 .inNamespace(namespace)
@@ -73,12 +76,12 @@ public record Replicas(KubernetesClient client, String namespace) {
                 .delete();
     }
 
-    /** Deletes the pod of this replica, which may end in order. */
+    /** Deletes this replica's pod, and lets the daemon shut down gracefully. */
     public void end(Leader replica) {
         client.pods().inNamespace(namespace).withName(replica.pod()).delete();
     }
 
-    /** Rolls the Deployment of the daemon. */
+    /** Starts a rolling restart of the daemon's Deployment. */
     public void roll() {
         TestCluster.kubectl("rollout", "restart", "--namespace", namespace, "deployment/" + NAME)
                 .run();
@@ -95,7 +98,7 @@ public record Replicas(KubernetesClient client, String namespace) {
                 || !status.getReplicas().equals(status.getUpdatedReplicas());
     }
 
-    /** Stops all pods of the daemon, and waits until they have ended. */
+    /** Scales the daemon to zero, and waits until its pods are gone. */
     public void stop() {
         TestCluster.kubectl("scale", "--namespace", namespace, "deployment/" + NAME, "--replicas", "0")
                 .run();

@@ -6,18 +6,18 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The status of an ensemble from one read of its resource, so that several fields belong together.
+ * An ensemble's status from a single read of its resource, so that its fields are consistent.
  *
- * @param resource null if there is none
+ * @param resource null if the resource does not exist
  */
 record ReportedStatus(GenericKubernetesResource resource) {
-    /** The field at this path, as text; empty if it is not there. */
+    /** The field at this path, as text; empty if it is absent. */
     String field(Object... path) {
         Object value = GenericKubernetesResource.get(status(), path);
         return Objects.toString(value, "");
     }
 
-    /** A field of a condition; empty if it is not there. */
+    /** A field of a condition; empty if it is absent. */
     String condition(String type, String field) {
         List<Map<String, Object>> conditions = GenericKubernetesResource.get(status(), "conditions");
         return Objects.requireNonNullElse(conditions, List.<Map<String, Object>>of()).stream()
@@ -27,7 +27,7 @@ record ReportedStatus(GenericKubernetesResource resource) {
                 .orElse("");
     }
 
-    /** Whether the status is about the spec of this commit. */
+    /** Whether the status reflects the spec of this commit. */
     boolean isAbout(String commit) {
         return field("source", "commit").equals(commit)
                 && field("observedGeneration")

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** A repository on a forge, as a team changes it: by branches and pull requests. */
+/** A repository at a Git provider that a team changes through branches and pull requests. */
 public final class ReviewedRepository {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -24,7 +24,7 @@ public final class ReviewedRepository {
         this.clone = clone;
     }
 
-    /** A commit status on the forge. */
+    /** A commit status. */
     public record Status(String state, String description) {}
 
     public static ReviewedRepository create(Forge forge, String name, Path clone) {
@@ -48,7 +48,7 @@ public final class ReviewedRepository {
         return git("rev-parse", "HEAD");
     }
 
-    /** Opens a pull request without a branch, as everybody can who reads the repository, and returns its commit. */
+    /** Opens a pull request without a branch, which only needs read access, and returns its commit. */
     public String pushForReview(Map<String, String> files) throws IOException {
         commit(files);
         git("push", "--quiet", "--push-option=topic=review", "origin", "HEAD:refs/for/main");
@@ -65,7 +65,7 @@ public final class ReviewedRepository {
         git("commit", "--quiet", "--message=A change");
     }
 
-    /** Returns to the newest commit of main. */
+    /** Checks out the newest commit of main. */
     public void checkoutMain() {
         git("fetch", "--quiet", "origin", "main");
         git("checkout", "--quiet", "--detach", "origin/main");
@@ -84,7 +84,7 @@ public final class ReviewedRepository {
         return git("rev-parse", "origin/main");
     }
 
-    /** The comments on a pull request: their text by id, the oldest first. */
+    /** The text of a pull request's comments by id, oldest first. */
     public Map<Long, String> comments(int number) {
         Map<Long, String> comments = new TreeMap<>();
         get("issues/" + number + "/comments")
@@ -97,7 +97,7 @@ public final class ReviewedRepository {
         api("POST", "issues/" + number + "/comments", Map.of("body", body));
     }
 
-    /** All statuses of a commit in a context, the oldest first. */
+    /** All statuses of a commit in a context, oldest first. */
     public List<Status> statuses(String commit, String context) {
         Map<Long, Status> byId = new TreeMap<>();
         get("commits/" + commit + "/statuses?limit=50").forEach(status -> {

@@ -5,9 +5,9 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The figures of one roll.
+ * The measurements of one rolling restart.
  *
- * @param missing acknowledged writes that a server does not have
+ * @param missing acknowledged writes that are missing from a server
  */
 public record RollFigures(PodHistory pods, LeaderTimeline leaders, WriteTimeline writes, List<String> missing) {
 
@@ -16,7 +16,7 @@ public record RollFigures(PodHistory pods, LeaderTimeline leaders, WriteTimeline
                     + "| stall per writer, summed | whole roll |",
             "|---|---|---|---|---|---|---|");
 
-    /** The time from the first pod that leaves until the last one is ready. */
+    /** The time from the first takedown until the last pod is ready. */
     public Duration whole() {
         Instant first = pods.takedowns().get(0).at();
         Instant last = pods.takedowns().stream()

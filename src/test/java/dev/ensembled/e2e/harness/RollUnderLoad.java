@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 
-/** Clients that write and watches that record while an ensemble rolls. */
+/** Writes to an ensemble, and records its pods and leaders, during a rolling restart. */
 public final class RollUnderLoad implements AutoCloseable {
     private final PodWatch pods;
     private final Ledger ledger;
@@ -14,20 +14,24 @@ public final class RollUnderLoad implements AutoCloseable {
     private Instant start;
     private long from;
 
-    /** @param clientAddress where the ensemble serves clients */
+    /** Starts the load, and watches the current pods. */
     public RollUnderLoad(PodWatch pods, String clientAddress) {
         this(pods, pods.uids().keySet(), clientAddress);
     }
 
-    /** @param names of all pods that may ever exist */
+    /**
+     * Starts the load.
+     *
+     * @param names the names of all pods that may exist during the measurement
+     */
     public RollUnderLoad(PodWatch pods, Collection<String> names, String clientAddress) {
         this.pods = pods;
         ledger = Ledger.open(clientAddress);
         leaders = new LeaderWatch(names, pods::addresses);
-        await("a leader is seen").atMost(Duration.ofSeconds(10)).until(leaders::seesOne);
+        await("a leader is seen").atMost(Duration.ofSeconds(10)).until(leaders::hasSeenLeader);
     }
 
-    /** The pod that leads now. */
+    /** The current leader's pod. */
     public String leader() {
         return leaders.leader();
     }

@@ -20,10 +20,10 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.server.auth.DigestLoginModule;
 
-/** A client of ZooKeeper that logs in by SASL. */
+/** A ZooKeeper client that authenticates with SASL. */
 public final class SaslClient implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
-    private static final Set<KeeperState> ANSWERS = Set.of(KeeperState.SaslAuthenticated, KeeperState.AuthFailed);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final Set<KeeperState> AUTH_RESULTS = Set.of(KeeperState.SaslAuthenticated, KeeperState.AuthFailed);
 
     private final ZooKeeper client;
 
@@ -31,7 +31,7 @@ public final class SaslClient implements AutoCloseable {
         this.client = client;
     }
 
-    /** The logins of all clients of this process: a JVM has one configuration. */
+    /** The logins of all clients in this process, because a JVM has only one JAAS configuration. */
     private static final class Logins extends Configuration {
         private static final Logins ALL = new Logins();
         private final Map<String, AppConfigurationEntry> entries = new ConcurrentHashMap<>();
@@ -64,14 +64,14 @@ public final class SaslClient implements AutoCloseable {
         CountDownLatch answered = new CountDownLatch(1);
         ZooKeeper client = new ZooKeeper(
                 address,
-                (int) PATIENCE.toMillis(),
+                (int) TIMEOUT.toMillis(),
                 event -> {
-                    if (ANSWERS.contains(event.getState())) {
+                    if (AUTH_RESULTS.contains(event.getState())) {
                         answered.countDown();
                     }
                 },
                 config);
-        if (!answered.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+        if (!answered.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 || !client.getState().isAlive()) {
             client.close();
             throw new IOException("the login of " + user + " was not accepted");

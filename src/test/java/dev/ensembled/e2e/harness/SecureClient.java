@@ -13,17 +13,17 @@ import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 
-/** A client of ZooKeeper that connects with TLS. */
+/** A ZooKeeper client that connects with TLS. */
 public final class SecureClient {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private SecureClient() {}
 
     /**
      * Returns the children of a znode.
      *
-     * @param trusted the authorities whose certificates the client accepts, in a PEM file
-     * @throws IOException if no connection is made within 30 s
+     * @param trusted a PEM file with the CAs that the client trusts
+     * @throws IOException if the client cannot connect within 30 s
      */
     public static List<String> children(String path, String address, Path trusted)
             throws IOException, InterruptedException, KeeperException {
@@ -39,13 +39,13 @@ public final class SecureClient {
     }
 
     /**
-     * Returns the children of a znode to a client that has a certificate.
+     * Returns the children of a znode, using a client certificate.
      *
-     * @param own the key and the certificate of the client, in a PEM file
+     * @param keyStore a PEM file with the client's key and certificate
      */
-    public static List<String> children(String path, String address, Path trusted, Path own)
+    public static List<String> children(String path, String address, Path trusted, Path keyStore)
             throws IOException, InterruptedException, KeeperException {
-        return call(connect(address, trusted, own), client -> client.getChildren(path, false));
+        return call(connect(address, trusted, keyStore), client -> client.getChildren(path, false));
     }
 
     private interface Request<T> {
@@ -60,10 +60,11 @@ public final class SecureClient {
         }
     }
 
-    /** Connects a client that has a certificate. */
-    public static ZooKeeper connect(String address, Path trusted, Path own) throws IOException, InterruptedException {
+    /** Connects with a client certificate. */
+    public static ZooKeeper connect(String address, Path trusted, Path keyStore)
+            throws IOException, InterruptedException {
         ZKClientConfig config = new ZKClientConfig();
-        config.setProperty("zookeeper.ssl.keyStore.location", own.toString());
+        config.setProperty("zookeeper.ssl.keyStore.location", keyStore.toString());
         return connect(address, trusted, config);
     }
 
@@ -72,19 +73,19 @@ public final class SecureClient {
         config.setProperty("zookeeper.client.secure", "true");
         config.setProperty("zookeeper.clientCnxnSocket", "org.apache.zookeeper.ClientCnxnSocketNetty");
         config.setProperty("zookeeper.ssl.trustStore.location", trusted.toString());
-        // The test connects to an address, which no certificate has.
+        // The test connects to an IP address, which no certificate includes.
         config.setProperty("zookeeper.ssl.hostnameVerification", "false");
         CountDownLatch connected = new CountDownLatch(1);
         ZooKeeper client = new ZooKeeper(
                 address,
-                (int) PATIENCE.toMillis(),
+                (int) TIMEOUT.toMillis(),
                 event -> {
                     if (event.getState() == KeeperState.SyncConnected) {
                         connected.countDown();
                     }
                 },
                 config);
-        if (!connected.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+        if (!connected.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
             client.close();
             throw new IOException("no connection with TLS to " + address);
         }

@@ -10,7 +10,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Four-letter word requests to a ZooKeeper server. */
+/** Sends four-letter words to a ZooKeeper server. */
 public final class ServerWords {
     private static final int CLIENT_PORT = 2181;
     private static final int CONNECT_MILLIS = 250;
@@ -23,17 +23,17 @@ public final class ServerWords {
 
     private ServerWords() {}
 
-    /** Adds the usual port for clients to an address, unless it has another one. */
+    /** Adds the default client port to an address that has no port. */
     static String withPort(String address) {
         return address.contains(":") ? address : address + ":" + CLIENT_PORT;
     }
 
-    /** Returns an address with a port only if that is not the usual one. */
+    /** Formats an address, omitting the default client port. */
     static String address(String ip, int port) {
         return port == CLIENT_PORT || ip.isEmpty() ? ip : ip + ":" + port;
     }
 
-    /** The answer; empty if the server gives none in time. */
+    /** The server's response; empty if it does not respond in time. */
     public static Optional<String> ask(String address, String word) {
         try (Socket socket = new Socket()) {
             String[] server = withPort(address).split(":", 2);
@@ -42,11 +42,11 @@ public final class ServerWords {
             socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
             return Optional.of(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
         } catch (IOException e) {
-            return Optional.empty(); // the caller asks whether there is an answer
+            return Optional.empty(); // callers expect that a server may be down
         }
     }
 
-    /** The epoch in which a server leads, from its answer to {@code srvr}; empty if it does not lead. */
+    /** Parses the leader's epoch from a response to {@code srvr}; empty if the server is not the leader. */
     static Optional<Long> leadingEpoch(String srvr) {
         return srvr.contains("\nMode: leader\n")
                 ? EPOCH.matcher(srvr)
@@ -56,7 +56,7 @@ public final class ServerWords {
                 : Optional.empty();
     }
 
-    /** Whether the server serves as a member of a quorum. Version 3.5 reports that by {@code srvr} alone. */
+    /** Whether the server serves as a member of a quorum. ZooKeeper 3.5 reports this only in {@code srvr}. */
     static boolean serves(String address) {
         return ask(address, "srvr").filter(SERVING.asPredicate()).isPresent();
     }
@@ -64,28 +64,28 @@ public final class ServerWords {
     /** The server's ZooKeeper version; empty if it does not report one. */
     static Optional<String> version(String address) {
         return ask(address, "srvr")
-                .flatMap(answer -> VERSION.matcher(answer).results().findFirst())
+                .flatMap(response -> VERSION.matcher(response).results().findFirst())
                 .map(match -> match.group(1));
     }
 
     /**
-     * The state of the server in the quorum, such as "following - broadcast", without the mode of its last
-     * synchronization; empty if it does not report one.
+     * The server's peer state, such as "following - broadcast", without the mode of its last sync; empty if it does not
+     * report one.
      */
     public static Optional<String> peerState(String address) {
         return ask(address, "mntr")
-                .map(answer -> values(answer, "\t").get("zk_peer_state"))
+                .map(response -> values(response, "\t").get("zk_peer_state"))
                 .map(state -> SYNC_MODE.matcher(state).replaceFirst(""));
     }
 
-    /** One line of the server's configuration, by the key that {@code conf} prints. */
+    /** One value of the server's configuration, by the key that {@code conf} prints. */
     public static Optional<String> configured(String address, String key) {
-        return ask(address, "conf").map(answer -> values(answer, "=").get(key));
+        return ask(address, "conf").map(response -> values(response, "=").get(key));
     }
 
-    private static Map<String, String> values(String answer, String separator) {
+    private static Map<String, String> values(String response, String separator) {
         Function<String, String[]> split = line -> line.split(separator, 2);
-        return answer.lines()
+        return response.lines()
                 .map(split)
                 .filter(parts -> parts.length == 2)
                 .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1], (first, second) -> first));

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * A bucket on this machine in which several installations keep their backups, each below a prefix of its own, as clusters do. To be registered
- * before their stages.
+ * A local bucket that several installations share for their backups, each under its own prefix, as separate clusters
+ * would. Register this extension before their stages.
  */
 public final class SharedBucket implements BeforeAllCallback, AfterAllCallback {
     private static final String NAME = "backups";
@@ -24,7 +24,7 @@ public final class SharedBucket implements BeforeAllCallback, AfterAllCallback {
     private final Set<String> prefixes = new TreeSet<>();
     private MinioServer server;
 
-    /** The component for the installation that writes below this prefix; it may read what is below the others. */
+    /** The Kustomize component for the installation that writes under this prefix and may read the other prefixes. */
     public String component(String prefix) {
         prefixes.add(prefix);
         return directory(prefix).toString();
@@ -50,10 +50,10 @@ public final class SharedBucket implements BeforeAllCallback, AfterAllCallback {
         }
     }
 
-    private String destinations(String own) {
+    private String destinations(String ownPrefix) {
         StringBuilder list = new StringBuilder();
         for (String prefix : prefixes) {
-            boolean isOwn = prefix.equals(own);
+            boolean isOwn = prefix.equals(ownPrefix);
             list.append("- {name: %s, prefix: %s, shared: %s, bucket: %s, endpoint: '%s', credentials: %s}%n"
                     .formatted(
                             isOwn ? "default" : prefix,

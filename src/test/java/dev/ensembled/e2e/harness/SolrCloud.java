@@ -20,8 +20,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Two Solr nodes in a process of this machine. This machine cannot ask the cluster's DNS, so the process resolves the names of the servers
- * by a hosts file that follows the pods.
+ * Two Solr nodes in a local process. This machine cannot query the cluster's DNS, so the process resolves the servers'
+ * names through a hosts file that tracks the pods.
  */
 public final class SolrCloud implements AutoCloseable {
     public static final int NODES = 2;
@@ -34,7 +34,7 @@ public final class SolrCloud implements AutoCloseable {
     private final ScheduledExecutorService dns = Executors.newSingleThreadScheduledExecutor();
     private HttpApplication process;
 
-    /** Fetches Solr, and starts no node yet. */
+    /** Downloads Solr, without starting any node. */
     public SolrCloud(Path directory, Ensemble ensemble, String namespace) throws IOException {
         this.directory = Files.createDirectories(directory).toAbsolutePath();
         Command.of("mvn", "-B", "-ntp", "-q", "-f", SOURCES.resolve("pom.xml").toString())
@@ -60,7 +60,7 @@ public final class SolrCloud implements AutoCloseable {
         }
     }
 
-    /** Starts or restarts the nodes with the variables that Solr's start script reads, and waits until they answer. */
+    /** Starts or restarts the nodes with the variables that Solr's start script reads, and waits until they respond. */
     public void start(Map<String, String> environment) throws IOException {
         stop();
         List<String> command = new ArrayList<>(List.of(
@@ -113,7 +113,7 @@ public final class SolrCloud implements AutoCloseable {
                 .asInt();
     }
 
-    /** The sessions by which the nodes are live. */
+    /** The ZooKeeper sessions that own the nodes' live_nodes entries. */
     public List<String> sessions() throws IOException, InterruptedException {
         List<String> sessions = new ArrayList<>();
         for (int node = 0; node < NODES; node++) {
@@ -125,7 +125,7 @@ public final class SolrCloud implements AutoCloseable {
         return sessions;
     }
 
-    /** What the page "ZK Status" of Solr's admin UI shows. */
+    /** The data of the "ZK Status" page in Solr's admin UI. */
     public JsonNode zooKeeperStatus() throws IOException, InterruptedException {
         return get(0, "/admin/zookeeper/status").get("zkStatus");
     }

@@ -17,21 +17,23 @@ import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** The environment of one class of scenarios: a namespace, a repository and its server, the daemon, and ensembles. */
+/** The environment of one scenario class: a namespace, a Git repository and its server, the daemon, and ensembles. */
 public final class Stage implements BeforeAllCallback, AfterTestExecutionCallback, AfterAllCallback {
-    /** Far more than any scenario needs, since other scenarios run beside it. */
+    /** Far more than any scenario needs, because other scenarios run concurrently. */
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
-    /** For states that last. The API server shares the machine with the servers, and faster polling slows them down. */
+    /**
+     * For long-lived states. The API server shares the machine with the servers, and faster polling slows them down.
+     */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
     private static final Duration FETCH_INTERVAL = Duration.ofSeconds(10);
-    /** Opens the web port: scenarios read the daemon's page by the address of its pod, which is closed by default. */
-    private static final String OPEN = "ENSEMBLED_WEB_NETWORK=true";
+    /** Opens the web port, which is closed by default, because scenarios reach the daemon at its pod's address. */
+    private static final String OPEN_WEB_PORT = "ENSEMBLED_WEB_NETWORK=true";
 
     private final String name;
     private final List<String> components;
-    private final List<String> settings = new ArrayList<>(List.of(OPEN));
+    private final List<String> settings = new ArrayList<>(List.of(OPEN_WEB_PORT));
     private final List<Ensemble> ensembles = new ArrayList<>();
     private String namespace;
     private KubernetesClient client;
@@ -41,21 +43,23 @@ public final class Stage implements BeforeAllCallback, AfterTestExecutionCallbac
     private DaemonDeployment daemon;
 
     /**
-     * @param name of the scenarios; becomes a part of the namespace's name
-     * @param components to install as well, see {@link DaemonDeployment#install}
+     * Creates a stage.
+     *
+     * @param name becomes part of the namespace's name
+     * @param components additional Kustomize components; see {@link DaemonDeployment#install}
      */
     public Stage(String name, String... components) {
         this.name = name;
         this.components = List.of(components);
     }
 
-    /** The same stage with a setting of the daemon, such as ENSEMBLED_JVM_OPTIONS=any. */
+    /** Adds a daemon setting, such as ENSEMBLED_JVM_OPTIONS=any. */
     public Stage setting(String setting) {
         settings.add(setting);
         return this;
     }
 
-    /** Installs the daemon of the former version, until {@link #upgrade}, and pushes files as it knows them. */
+    /** Installs the first release until {@link #upgrade}, and pushes files with that release's API version. */
     public Stage former() {
         build = Build.FORMER;
         return this;
@@ -73,15 +77,15 @@ public final class Stage implements BeforeAllCallback, AfterTestExecutionCallbac
         return this;
     }
 
-    /** Leaves the daemon's page and health closed to the network, as is the default. */
+    /** Keeps the daemon's web UI and health endpoints closed to the network, which is the default. */
     public Stage withoutAccessFromTheNetwork() {
-        settings.remove(OPEN);
+        settings.remove(OPEN_WEB_PORT);
         return this;
     }
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        // Another one each time: a class whose test failed runs once more in CI, while the first namespace still ends.
+        // The name is unique for each run: CI reruns a failed class while its first namespace is still terminating.
         namespace = "e2e-" + name + "-" + Long.toString(System.currentTimeMillis() / 1000, 36);
         client = TestCluster.connect();
         Path directory = TestCluster.output().resolve("e2e").resolve(namespace);
@@ -100,7 +104,7 @@ public final class Stage implements BeforeAllCallback, AfterTestExecutionCallbac
         daemon = DaemonDeployment.install(build, client, namespace, git, FETCH_INTERVAL, components, settings);
     }
 
-    /** Applies everything of today's version, as the docs ask for at an upgrade. */
+    /** Applies all manifests of the version under test, as the manual instructs for an upgrade. */
     public void upgrade() {
         build = Build.TODAY;
         install();
@@ -111,7 +115,7 @@ public final class Stage implements BeforeAllCallback, AfterTestExecutionCallbac
         return EnsembleFile.of(namespace, name, voters);
     }
 
-    /** Writes a Secret as a person would. */
+    /** Creates or updates a Secret, as a user would. */
     public void secret(String name, Map<String, String> data) {
         client.resource(new SecretBuilder()
                         .withNewMetadata()
@@ -148,8 +152,8 @@ public final class Stage implements BeforeAllCallback, AfterTestExecutionCallbac
     }
 
     /**
-     * Moves the leader away from the highest ordinal. A new ensemble elects that one, and is then restarted in the order of the ordinals, which
-     * hides the faults of any other order.
+     * Moves the leader away from the highest ordinal. A new ensemble elects that server, so it would be restarted in
+     * ordinal order, which would hide bugs in any other order.
      */
     public void moveLeader(Ensemble ensemble) {
         int followers = ensemble.followers().size();
@@ -172,14 +176,14 @@ public final class Stage implements BeforeAllCallback, AfterTestExecutionCallbac
         return ensemble;
     }
 
-    /** Pushes the file, sends the daemon a hint, and returns the commit. */
+    /** Pushes the file, triggers a fetch, and returns the commit. */
     public String push(EnsembleFile file) {
         String commit = pushWithoutHint(file);
         daemon.hint();
         return commit;
     }
 
-    /** Pushes the file without a hint to the daemon, and returns the commit. */
+    /** Pushes the file without triggering a fetch, and returns the commit. */
     public String pushWithoutHint(EnsembleFile file) {
         ensembles.stream()
                 .filter(ensemble -> ensemble.name().equals(file.name()))
@@ -188,13 +192,13 @@ public final class Stage implements BeforeAllCallback, AfterTestExecutionCallbac
         return repository.write(file.path(), yaml).push("Change " + file.name());
     }
 
-    /** Waits until the status reports that the ensemble is as this commit wants it, and the servers agree. */
+    /** Waits until the status reports the ensemble as ready at this commit, and the servers confirm it. */
     public void awaitSettled(Ensemble ensemble, String commit) {
         try {
             await(ensemble.name() + " settles at " + commit)
                     .atMost(TIMEOUT)
                     .pollInterval(POLL_INTERVAL)
-                    .ignoreExceptions() // the API server may be away for a while
+                    .ignoreExceptions() // the API server may be down for a while
                     .until(() -> isSettled(ensemble, commit));
         } catch (ConditionTimeoutException e) {
             throw new AssertionError(e.getMessage() + "; its status: " + ensemble.wholeStatus(), e);
@@ -214,7 +218,7 @@ public final class Stage implements BeforeAllCallback, AfterTestExecutionCallbac
             await(ensemble.name() + " stalls by " + reason)
                     .atMost(TIMEOUT)
                     .pollInterval(POLL_INTERVAL)
-                    .ignoreExceptions() // the API server may be away for a while
+                    .ignoreExceptions() // the API server may be down for a while
                     .until(
                             ensemble::reported,
                             status -> status.condition("Stalled", "status").equals("True")
@@ -233,7 +237,7 @@ public final class Stage implements BeforeAllCallback, AfterTestExecutionCallbac
         TestCluster.kubectl(arguments.toArray(String[]::new)).run();
     }
 
-    /** Waits until a pod has been asked to leave after this time. */
+    /** Waits until a pod has been taken down after this time. */
     public PodHistory.Takedown awaitTakedown(Ensemble ensemble, java.time.Instant since) {
         await("a pod is asked to leave")
                 .atMost(TIMEOUT)
@@ -241,7 +245,7 @@ public final class Stage implements BeforeAllCallback, AfterTestExecutionCallbac
         return ensemble.pods().since(since).takedowns().get(0);
     }
 
-    /** Waits until this gate holds the ensemble at a commit, and returns the message of the status. */
+    /** Waits until this gate blocks the ensemble at a commit, and returns the reason from the status. */
     public String awaitGate(Ensemble ensemble, String commit, String gate) {
         try {
             await(ensemble.name() + " is held by " + gate)
@@ -302,7 +306,7 @@ public final class Stage implements BeforeAllCallback, AfterTestExecutionCallbac
         }
         if (client != null) {
             client.namespaces().withName(namespace).delete();
-            // That of the component api-access has no namespace
+            // The api-access component's binding is cluster-scoped
             client.rbac()
                     .clusterRoleBindings()
                     .withName("ensembled-auth-delegator-" + namespace)

@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Freezes a daemon between its decision to evict a server and the call: all of its threads stand still, while the clocks and
- * its connections go on, as if its machine were paused.
+ * Freezes a daemon between its decision to evict a server and the API call. All its threads are suspended while clocks
+ * keep running and connections stay open, as if its machine were paused.
  */
 public final class Standstill implements AutoCloseable {
     private static final String FENCE = "dev.ensembled.kubernetes.client.WriteFence";
@@ -34,11 +34,11 @@ public final class Standstill implements AutoCloseable {
 
     private final VirtualMachine machine;
 
-    /** Where it stands. */
+    /** Where the daemon is suspended. */
     public enum Moment {
-        /** It looks at its lease next. */
+        /** The daemon is about to check its Lease. */
         BEFORE_THE_CHECK_OF_THE_LEASE,
-        /** It sends the request next. */
+        /** The daemon is about to send the request. */
         AFTER_THE_CHECK_OF_THE_LEASE
     }
 
@@ -63,7 +63,7 @@ public final class Standstill implements AutoCloseable {
         }
     }
 
-    /** Freezes it as soon as it is at this moment of an eviction; returns when it stands. */
+    /** Waits until the daemon reaches this point of an eviction, and suspends it there. */
     public void await(Moment moment, Duration timeout) {
         BreakpointRequest request = machine.eventRequestManager().createBreakpointRequest(location(moment));
         request.setSuspendPolicy(EventRequest.SUSPEND_ALL);
@@ -72,7 +72,7 @@ public final class Standstill implements AutoCloseable {
         try {
             while (System.nanoTime() < deadline) {
                 EventSet events = machine.eventQueue().remove(1_000);
-                if (events != null && events.stream().anyMatch(Standstill::isOfADisruption)) {
+                if (events != null && events.stream().anyMatch(Standstill::isDisruption)) {
                     request.disable();
                     return;
                 }
@@ -86,7 +86,10 @@ public final class Standstill implements AutoCloseable {
         throw new AssertionError("no eviction was begun within " + timeout);
     }
 
-    /** The check is a method; its last line is after the check if this replica may act. */
+    /**
+     * The first or last line of the method that checks the Lease. The last line is reached only if this replica may
+     * act.
+     */
     private Location location(Moment moment) {
         Method check = machine.classesByName(FENCE).get(0).methodsByName(CHECK).get(0);
         try {
@@ -100,11 +103,11 @@ public final class Standstill implements AutoCloseable {
         }
     }
 
-    /** All requests pass the check; those that read, too. */
-    private static boolean isOfADisruption(Event event) {
+    /** Every request goes through the check, including reads, so this looks for an eviction on the stack. */
+    private static boolean isDisruption(Event event) {
         try {
-            return event instanceof BreakpointEvent stop
-                    && stop.thread().frames().stream()
+            return event instanceof BreakpointEvent breakpoint
+                    && breakpoint.thread().frames().stream()
                             .map(frame -> frame.location().method())
                             .anyMatch(
                                     method -> (method.declaringType().name() + "." + method.name()).equals(DISRUPTION));
@@ -113,13 +116,13 @@ public final class Standstill implements AutoCloseable {
         }
     }
 
-    /** Lets it go on, except for the thread that would find out that another replica leads. */
+    /** Resumes the daemon, except for the thread that would notice that another replica holds the Lease. */
     public void resumeWithoutElection() {
         election().suspend();
         machine.resume();
     }
 
-    /** Lets it look at the lease again. */
+    /** Resumes the thread that checks the Lease. */
     public void resumeElection() {
         election().resume();
     }
@@ -131,7 +134,7 @@ public final class Standstill implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** Detaches; what still stands goes on. */
+    /** Detaches the debugger, which resumes any suspended threads. */
     @Override
     public void close() {
         machine.dispose();

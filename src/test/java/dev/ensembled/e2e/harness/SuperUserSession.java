@@ -13,7 +13,7 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.admin.ZooKeeperAdmin;
 import org.apache.zookeeper.client.ZKClientConfig;
 
-/** A client with the super user's password of an ensemble, which changes the membership without ensembled. */
+/** A client that uses an ensemble's super user password to reconfigure it behind ensembled's back. */
 public final class SuperUserSession {
     private static final int SESSION_MILLIS = 10_000;
 
@@ -27,7 +27,7 @@ public final class SuperUserSession {
         password = new String(Base64.getDecoder().decode(secret.getData().get("password")), StandardCharsets.UTF_8);
     }
 
-    /** Reconfigures through one server with all members by their names, without a change of the membership. */
+    /** Reconfigures through one server with the full list of current members, so the membership stays the same. */
     public void nameAllMembersAgain(String address) {
         CountDownLatch connected = new CountDownLatch(1);
         ZKClientConfig config = new ZKClientConfig();

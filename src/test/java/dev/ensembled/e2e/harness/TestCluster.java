@@ -13,15 +13,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The cluster under test, and the settings of this run. Settings are system properties or, without one, environment
- * variables: see docs/testing.md.
+ * The cluster under test, and the settings of this run. Settings are system properties, with environment variables as
+ * the fallback; see docs/testing.md.
  */
 public final class TestCluster {
     private static final String SCRIPT = "ENSEMBLED_TEST_CLUSTER";
 
     private TestCluster() {}
 
-    /** A client of the cluster that KUBECONFIG names; the caller closes it. */
+    /** A client for the cluster in KUBECONFIG; the caller closes it. */
     public static KubernetesClient connect() {
         if (System.getenv("KUBECONFIG") == null) {
             throw new IllegalStateException(
@@ -47,24 +47,24 @@ public final class TestCluster {
         return script().map(path -> List.of(path.toString(), "kubectl")).orElse(List.of(setting("kubectl", "kubectl")));
     }
 
-    /** Runs a line as a person would type it into a shell, with the {@code kubectl} of this cluster. */
+    /** Runs a command line in a shell, as a user would, with this cluster's {@code kubectl}. */
     public static String shell(String line) {
         String program = "'" + String.join("' '", kubectl()) + "'";
         return Command.of("bash", "-c", "kubectl() { " + program + " \"$@\"; }; " + line)
                 .run();
     }
 
-    /** The script that can inject faults into the cluster, if it is a cluster of this script. */
+    /** The script that manages the cluster and injects faults; empty for any other cluster. */
     public static Optional<Path> script() {
         return Optional.ofNullable(System.getenv(SCRIPT)).map(Path::of);
     }
 
-    /** The root directory of a node on the machine that runs the nodes of the script's cluster. */
+    /** A node's root directory on this machine, for a cluster that the script manages. */
     static Path nodeDirectory(String node) {
         return stateDirectory().resolve("nodes").resolve(node);
     }
 
-    /** A command that runs with the mounts of a node of the script's cluster. */
+    /** A command that runs in a node's mount namespace, for a cluster that the script manages. */
     static Command onNode(String node, String... words) {
         Path pid = stateDirectory().resolve("run").resolve(node.replace("node-", "containerd-") + ".pid");
         return Command.of(
@@ -79,7 +79,7 @@ public final class TestCluster {
         return Path.of(System.getenv().getOrDefault("ENSEMBLED_CLUSTER_DIR", "/var/tmp/ensembled-cluster"));
     }
 
-    /** The address of this machine, for pods. */
+    /** The address at which pods reach this machine. */
     public static String gitHost() {
         return setting("git-host", "100.64.0.1");
     }
@@ -94,7 +94,7 @@ public final class TestCluster {
         return setting("zookeeper", "3.9.5");
     }
 
-    /** The version of ZooKeeper in the ensembles that are adopted. */
+    /** The ZooKeeper version of the ensembles that tests adopt. */
     static String adoptedVersion() {
         return setting("adopted-zookeeper", "3.9.5");
     }
@@ -109,7 +109,10 @@ public final class TestCluster {
         return Path.of(setting("output", root().resolve("target").toString()));
     }
 
-    /** The kubeconfig with a token, as those of most people have one. The API server identifies the client by its certificate. */
+    /**
+     * A copy of the kubeconfig with a token, as most users have. The API server still identifies the client by its
+     * certificate.
+     */
     public static String kubeconfigWithToken() {
         try {
             String text = Files.readString(Path.of(System.getenv("KUBECONFIG")));
@@ -121,9 +124,9 @@ public final class TestCluster {
         }
     }
 
-    private static String setting(String name, String otherwise) {
+    private static String setting(String name, String fallback) {
         String variable =
                 "ENSEMBLED_E2E_" + name.toUpperCase(java.util.Locale.ROOT).replace('-', '_');
-        return System.getProperty("ensembled.e2e." + name, System.getenv().getOrDefault(variable, otherwise));
+        return System.getProperty("ensembled.e2e." + name, System.getenv().getOrDefault(variable, fallback));
     }
 }

@@ -11,29 +11,29 @@ class TimelinesTest {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
     @Test
-    void aWriterThatWritesHidesTheStallOfAnotherButOnlyInTheSumOfAll() {
+    void activeWriterHidesAnothersStallOnlyInTheOverallGap() {
         WriteTimeline timeline = new WriteTimeline(0, 10 * SECOND, List.of(at(1, 2, 8, 9), at(1, 4, 5, 9)));
         assertThat(timeline.longestWithoutAnyWrite()).isEqualTo(Duration.ofSeconds(3));
         assertThat(timeline.longestStallOfAWriter()).isEqualTo(Duration.ofSeconds(6));
     }
 
     @Test
-    void aWriterThatNeverWroteStalledAllTheTime() {
+    void writerWithoutWritesStallsForTheWholePeriod() {
         WriteTimeline timeline = new WriteTimeline(0, 10 * SECOND, List.of(at()));
         assertThat(timeline.longestWithoutAnyWrite()).isEqualTo(Duration.ofSeconds(10));
         assertThat(timeline.stallPerWriter()).isEqualTo(Duration.ofSeconds(10));
     }
 
     @Test
-    void anEpochIsALeaderChangeEvenWhenTheSameServerLeadsAgain() {
+    void newEpochCountsAsALeaderChangeEvenForTheSameServer() {
         LeaderTimeline timeline =
-                new LeaderTimeline(List.of(seen(0, "zk-0", 1), seen(1, "zk-0", 1), seen(4, "zk-0", 2)));
+                new LeaderTimeline(List.of(sighting(0, "zk-0", 1), sighting(1, "zk-0", 1), sighting(4, "zk-0", 2)));
         assertThat(timeline.leaderChanges()).isEqualTo(1);
         assertThat(timeline.longestWithoutLeader()).isEqualTo(Duration.ofSeconds(3));
     }
 
     @Test
-    void epochOfLeadershipComesFromTheAnswerOfALeaderOnly() {
+    void leadingEpochIsParsedOnlyFromALeadersResponse() {
         assertThat(ServerWords.leadingEpoch("Zxid: 0x300000007\nMode: leader\nNode count: 5\n"))
                 .contains(3L);
         assertThat(ServerWords.leadingEpoch("Zxid: 0x300000007\nMode: follower\nNode count: 5\n"))
@@ -46,7 +46,7 @@ class TimelinesTest {
         return Arrays.stream(seconds).mapToObj(second -> second * SECOND).toList();
     }
 
-    private static LeaderTimeline.Sighting seen(int second, String pod, long epoch) {
+    private static LeaderTimeline.Sighting sighting(int second, String pod, long epoch) {
         return new LeaderTimeline.Sighting(second * SECOND, pod, epoch);
     }
 }

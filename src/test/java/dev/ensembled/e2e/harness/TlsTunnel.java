@@ -11,7 +11,7 @@ import java.net.Socket;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Ends TLS in front of a server that does not speak it, as a reverse proxy of a team does. */
+/** Terminates TLS in front of a plain-text server, as a reverse proxy does. */
 public final class TlsTunnel implements AutoCloseable {
     private final ServerSocket listening;
     private final String address;
@@ -19,9 +19,9 @@ public final class TlsTunnel implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
     /**
-     * Listens at another port of the server's address.
+     * Listens on a free port at the server's address.
      *
-     * @param target the port of the server
+     * @param target the server's port
      */
     public TlsTunnel(TestCertificate certificate, String address, int target) {
         this.address = address;
@@ -49,7 +49,7 @@ public final class TlsTunnel implements AutoCloseable {
                 threads.execute(() -> copy(client, server));
                 threads.execute(() -> copy(server, client));
             } catch (IOException e) {
-                // The client tries again, or the tunnel is closed
+                // The client retries, or the tunnel is closed
             }
         }
     }
@@ -61,7 +61,7 @@ public final class TlsTunnel implements AutoCloseable {
                 OutputStream out = to.getOutputStream()) {
             in.transferTo(out);
         } catch (IOException e) {
-            // One side has ended the connection, which ends the other side too
+            // One side closed the connection, which closes the other side too
         }
     }
 

@@ -21,8 +21,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A volume that no node can attach, bound to a claim that a member will use. Kubernetes requests the attachment; this
- * class refuses it, as the attacher of a storage driver does.
+ * A volume that no node can attach, bound to a PVC that a member will use. Kubernetes requests the attachment, and this
+ * class rejects it, as a CSI attacher would.
  */
 public final class UnattachableVolume implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -32,7 +32,11 @@ public final class UnattachableVolume implements AutoCloseable {
     private final PersistentVolume volume;
     private final PersistentVolumeClaim claim;
 
-    /** @param sibling a claim of another member, from which labels and size are copied */
+    /**
+     * Creates the volume and its PVC.
+     *
+     * @param sibling another member's PVC, from which the labels and size are copied
+     */
     public UnattachableVolume(KubernetesClient client, PersistentVolumeClaim sibling, String claimName) {
         this.client = client;
         String namespace = sibling.getMetadata().getNamespace();
@@ -66,12 +70,12 @@ public final class UnattachableVolume implements AutoCloseable {
                 .endCsi()
                 .endSpec()
                 .build();
-        ObjectMeta likeTheOthers = new ObjectMeta();
-        likeTheOthers.setNamespace(namespace);
-        likeTheOthers.setName(claimName);
-        likeTheOthers.setLabels(sibling.getMetadata().getLabels());
+        ObjectMeta metadata = new ObjectMeta();
+        metadata.setNamespace(namespace);
+        metadata.setName(claimName);
+        metadata.setLabels(sibling.getMetadata().getLabels());
         claim = new PersistentVolumeClaimBuilder()
-                .withMetadata(likeTheOthers)
+                .withMetadata(metadata)
                 .withNewSpec()
                 .withStorageClassName("")
                 .withVolumeName(name)
@@ -83,7 +87,7 @@ public final class UnattachableVolume implements AutoCloseable {
                 .build();
         client.resource(driver).create();
         client.resource(volume).create();
-        // The claim comes after its volume is known, or its binding would be tried again only after a while.
+        // Create the PVC only once its volume is available; otherwise the binding is retried only after a delay.
         await("the volume is known").atMost(TIMEOUT).until(() -> "Available"
                 .equals(client.resource(volume).get().getStatus().getPhase()));
         client.resource(claim).create();
@@ -91,25 +95,26 @@ public final class UnattachableVolume implements AutoCloseable {
                 .equals(client.resource(claim).get().getStatus().getPhase()));
     }
 
-    /** Waits until the attachment of the volume is requested, and refuses it with these words. */
-    public void refuse(String words) {
+    /** Waits until the attachment is requested, and rejects it with this message. */
+    public void refuse(String message) {
         await("an attachment is asked for").atMost(Duration.ofMinutes(1)).until(() -> attachment()
                 .isPresent());
-        client.resource(attachment().orElseThrow()).editStatus(asked -> new VolumeAttachmentBuilder(asked)
+        client.resource(attachment().orElseThrow()).editStatus(requested -> new VolumeAttachmentBuilder(requested)
                 .withNewStatus()
                 .withAttached(false)
                 .withNewAttachError()
-                .withMessage(words)
+                .withMessage(message)
                 .withTime(Instant.now().truncatedTo(ChronoUnit.SECONDS).toString())
                 .endAttachError()
                 .endStatus()
                 .build());
     }
 
-    /** The attachment in Kubernetes; empty before it is requested, and after it was given up. */
+    /** The VolumeAttachment; empty before it is requested, and after Kubernetes has given up. */
     public Optional<VolumeAttachment> attachment() {
         return client.storage().v1().volumeAttachments().list().getItems().stream()
-                .filter(asked -> asked.getSpec()
+                .filter(requested -> requested
+                        .getSpec()
                         .getAttacher()
                         .equals(driver.getMetadata().getName()))
                 .findFirst();
@@ -118,7 +123,7 @@ public final class UnattachableVolume implements AutoCloseable {
     @Override
     public void close() {
         client.resource(claim).delete();
-        attachment().ifPresent(asked -> client.resource(asked).delete());
+        attachment().ifPresent(requested -> client.resource(requested).delete());
         client.resource(volume).delete();
         client.resource(driver).delete();
     }

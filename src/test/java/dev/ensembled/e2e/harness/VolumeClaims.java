@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The claims of an ensemble's members, and ways in which volumes are lost. */
+/** The PVCs of an ensemble's members, and ways to lose or damage their volumes. */
 public final class VolumeClaims {
     private final KubernetesClient client;
     private final String namespace;
@@ -31,29 +31,29 @@ public final class VolumeClaims {
         this.ensemble = ensemble;
     }
 
-    /** The claim of the pod of this ordinal. */
+    /** The PVC name for the pod with this ordinal. */
     public String claim(int ordinal) {
         return "data-" + ensemble + "-" + ordinal;
     }
 
-    /** The claim of a pod. */
+    /** The PVC name for a pod. */
     public String claim(String pod) {
         return "data-" + pod;
     }
 
-    /** The current claim of a pod. */
+    /** A pod's current PVC. */
     public PersistentVolumeClaim of(String pod) {
         return claims().get(claim(pod));
     }
 
-    /** The UIDs of the claims, by name. */
+    /** The UIDs of the PVCs, by name. */
     public Map<String, String> uids() {
         Map<String, String> uids = new TreeMap<>();
         claims().forEach((name, claim) -> uids.put(name, claim.getMetadata().getUid()));
         return uids;
     }
 
-    /** The bytes that the claims request, by name. */
+    /** The bytes that each PVC requests, by name. */
     public Map<String, Long> requests() {
         Map<String, Long> sizes = new TreeMap<>();
         claims().forEach((name, claim) -> sizes.put(
@@ -72,12 +72,12 @@ public final class VolumeClaims {
         return claims;
     }
 
-    /** Deletes a claim, and with it its volume. It is gone when no pod uses it any more. */
+    /** Deletes a PVC, and with it the volume. The deletion completes when no pod uses the PVC any more. */
     public void delete(String claim) {
         client.persistentVolumeClaims().inNamespace(namespace).withName(claim).delete();
     }
 
-    /** Makes the volumes survive their claims, and returns their names by ordinal. */
+    /** Makes the volumes outlive their PVCs, and returns their names in ordinal order. */
     public List<String> keepVolumes() {
         List<String> names = claims().values().stream()
                 .map(claim -> claim.getSpec().getVolumeName())
@@ -91,7 +91,10 @@ public final class VolumeClaims {
         return names;
     }
 
-    /** Gives this ensemble the volumes of another one, whose pods end, as a person does after a restore. */
+    /**
+     * Rebinds the volumes of another ensemble, whose pods are terminating, to this ensemble, as a user does after a
+     * restore.
+     */
     public void restore(List<String> volumes) {
         for (int ordinal = 0; ordinal < volumes.size(); ordinal++) {
             PersistentVolume volume =
@@ -131,10 +134,10 @@ public final class VolumeClaims {
         }
     }
 
-    /** Empties the volume behind a claim on its node, like a replaced disk; its pod may run. */
+    /** Empties a PVC's volume on its node, like a replaced disk. The pod may be running. */
     public void wipe(String claim) {
         try (Stream<Path> files = Files.walk(directory(claim))) {
-            // The directories that pods have mounted stay, without their content.
+            // Keep the directories that pods have mounted, but not their content.
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 if (!isMounted(file, directory(claim))) {
                     Files.deleteIfExists(file);
@@ -145,7 +148,7 @@ public final class VolumeClaims {
         }
     }
 
-    /** Removes the directory of the volume behind a claim, while its node is off. */
+    /** Removes the directory of a PVC's volume while its node is off. */
     public void removeDirectory(String claim) {
         Command.of("rm", "-r", directory(claim).toString()).run();
     }
@@ -154,7 +157,7 @@ public final class VolumeClaims {
         return file.equals(volume) || file.getParent().equals(volume);
     }
 
-    /** Damages the middle of the written part of the newest transaction log. */
+    /** Corrupts a transaction in the middle of the newest transaction log. */
     public void corruptNewestLog(String claim) {
         try (Stream<Path> files = Files.list(directory(claim).resolve("datalog/version-2"))) {
             Path newest = files.filter(file -> file.getFileName().toString().startsWith("log."))
@@ -171,8 +174,8 @@ public final class VolumeClaims {
     }
 
     /**
-     * Moves the content of a volume that no pod uses to an ext4 file system of the requested size, since the cluster does not enforce
-     * sizes. Returns the action that unmounts it.
+     * Moves the content of an unused volume to an ext4 file system of the requested size, because the cluster does not
+     * enforce sizes. Returns the action that unmounts the file system.
      */
     public Runnable enforceSize(String claim) {
         PersistentVolume volume = volume(claim);

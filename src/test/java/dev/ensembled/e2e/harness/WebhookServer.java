@@ -14,7 +14,7 @@ import java.util.Base64;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
 
-/** Answers the API server's admission reviews, at the address at which pods reach the Git server. */
+/** Serves admission reviews for the API server, on the same host address as the Git server. */
 final class WebhookServer implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -22,13 +22,17 @@ final class WebhookServer implements AutoCloseable {
     private final TestCertificate certificate;
     private final HttpsServer server;
 
-    /** @param verdict from a review's request to the response, without the request's uid */
+    /**
+     * Starts the server.
+     *
+     * @param verdict maps a review's request to its response; the server adds the request's uid
+     */
     WebhookServer(Function<JsonNode, ObjectNode> verdict) throws Exception {
         this.verdict = verdict;
         certificate = TestCertificate.in(Files.createTempDirectory("webhook"), TestCluster.gitHost());
         server = HttpsServer.create(new InetSocketAddress(TestCluster.gitHost(), 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(certificate.context()));
-        server.createContext("/", this::answer);
+        server.createContext("/", this::respond);
         server.setExecutor(Executors.newCachedThreadPool(task -> {
             Thread thread = new Thread(task, "webhook");
             thread.setDaemon(true);
@@ -45,7 +49,7 @@ final class WebhookServer implements AutoCloseable {
         return Base64.getEncoder().encodeToString(Files.readAllBytes(certificate.pem()));
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
+    private void respond(HttpExchange exchange) throws IOException {
         try (exchange) {
             ObjectNode review = (ObjectNode) JSON.readTree(exchange.getRequestBody());
             ObjectNode response = verdict.apply(review.path("request"));

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * When writes were acknowledged in a span of time, by writer; all times are of {@link System#nanoTime}.
+ * When writes were acknowledged during a period, by writer. All times come from {@link System#nanoTime}.
  *
- * @param acknowledged for each writer, in order of time
+ * @param acknowledged the times for each writer, in chronological order
  */
 public record WriteTimeline(long from, long to, List<List<Long>> acknowledged) {
 
@@ -24,7 +24,7 @@ public record WriteTimeline(long from, long to, List<List<Long>> acknowledged) {
         return longest(all());
     }
 
-    /** The writes of all writers, in order of time. */
+    /** The writes of all writers, in chronological order. */
     public List<Long> all() {
         return acknowledged.stream().flatMap(Collection::stream).sorted().toList();
     }

@@ -8,7 +8,7 @@ import org.apache.zookeeper.KeeperException.Code;
 
 /** Creates one znode after another, and records when each was acknowledged. */
 final class Writer implements Runnable {
-    private static final int BETWEEN_CONNECTS_MILLIS = 20;
+    private static final int RECONNECT_DELAY_MILLIS = 20;
 
     private final String address;
     private final String parent;
@@ -29,21 +29,21 @@ final class Writer implements Runnable {
     public void run() {
         while (!Thread.currentThread().isInterrupted()) {
             try (QuickClient client = QuickClient.connect(address)) {
-                writeWhileItAnswers(client);
+                writeUntilFailure(client);
             } catch (TimeoutException e) {
-                Pause.millis(BETWEEN_CONNECTS_MILLIS); // a server is away; the Service has others
+                Pause.millis(RECONNECT_DELAY_MILLIS); // this server is down, but the Service has others
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
         }
     }
 
-    private void writeWhileItAnswers(QuickClient client) throws InterruptedException {
-        // No name is tried twice: a write without an answer may have happened.
+    private void writeUntilFailure(QuickClient client) throws InterruptedException {
+        // Names are never reused, because a write without a response may still have been applied.
         while (true) {
             String name = String.format("%07d", next++);
             if (client.create(parent + "/" + name) != Code.OK) {
-                Pause.millis(BETWEEN_CONNECTS_MILLIS);
+                Pause.millis(RECONNECT_DELAY_MILLIS);
                 return;
             }
             synchronized (this) {

@@ -1,2 +1,2 @@
-/** What the scenarios need around the daemon: cluster, Git, clients and witnesses; imports nothing of the daemon. */
+/** The environment of the scenarios: the cluster, Git, clients and observers. Imports nothing from the daemon. */
 package dev.ensembled.e2e.harness;

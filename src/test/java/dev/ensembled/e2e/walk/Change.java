@@ -4,7 +4,7 @@ import dev.ensembled.e2e.walk.WalkSpec.Field;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What a user does to an ensemble. */
+/** A change that a user makes to an ensemble. */
 @SuppressWarnings("ImmutableEnumChecker") // The actions have no state.
 enum Change {
     CONFIG(Field.CONNECTIONS),
@@ -27,7 +27,7 @@ enum Change {
     private final Optional<Field> field;
     private final Consumer<Subject> action;
 
-    /** A change that is one push. */
+    /** A change that consists of a single push. */
     Change(Field field) {
         this.field = Optional.of(field);
         this.action = subject -> subject.push(subject.spec().next(field));
@@ -57,7 +57,7 @@ enum Change {
         return field.isPresent();
     }
 
-    /** The rotation number only goes up, and the revert of a growth is a migration. */
+    /** The rotation number can only increase, and reverting a volume expansion would be a migration. */
     boolean canBeReverted() {
         return isOnePush() && this != PASSWORD_ROTATION && this != GROWTH;
     }

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
 
-/** The writers and the lock holders of one ensemble, which stay connected for the whole walk, and what they have seen. */
+/** The writers and lock holders of one ensemble, and their observations. They stay connected for the whole walk. */
 final class Clients implements AutoCloseable {
 
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
@@ -27,17 +27,17 @@ final class Clients implements AutoCloseable {
         since = Instant.now();
     }
 
-    /** A backup that began later has the znodes below which the writers write. */
+    /** When the clients started. Only later backups contain the writers' parent znodes. */
     Instant since() {
         return since;
     }
 
-    /** Gives up the writes that a rollback to the backup of this time discards. */
+    /** Forgets the writes that a rollback to the backup of this time discards. */
     void forgetWritesSince(Instant backup) {
         ledger.forgetSince(nanos(backup));
     }
 
-    /** Returns lost writes and shared locks, once the clients have shown that they work again. */
+    /** Waits until the clients work again, and then reports lost writes and locks that were held twice. */
     List<String> inconsistencies(Ensemble ensemble) {
         int writes = ledger.size();
         int acquisitions = locks.acquisitions();
@@ -61,7 +61,7 @@ final class Clients implements AutoCloseable {
         return ledger.between(nanos(start), System.nanoTime()).longestWithoutAnyWrite();
     }
 
-    /** Returns the long pauses in all writes that this test, which gets their beginning and their end, does not explain. */
+    /** Returns the long pauses without any write, except those for whose start and end the predicate is true. */
     List<String> pausesSince(Instant start, BiPredicate<Instant, Instant> isExplained) {
         List<String> found = new ArrayList<>();
         Instant from = start;

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/** What goes wrong in a round. {@link Strike} carries it out. */
+/** The fault of a round, which {@link Strike} injects. */
 enum Fault {
     NODE_OFF,
     NODE_CUT_OFF,
@@ -22,7 +22,7 @@ enum Fault {
     DAEMON_DOWN,
     BUSY_CPUS;
 
-    /** The faults of a walk, as a regular expression. */
+    /** A regular expression that selects the faults of a walk. */
     private static final String CHOSEN = System.getProperty("walk.faults", ".*");
 
     static Fault draw(RandomGenerator random, List<Move> moves) {
@@ -34,8 +34,8 @@ enum Fault {
     }
 
     /**
-     * During a migration, one of three voters has no data, and the loss of a second disk needs a restore (rule 10). A stop and a rollback have
-     * no servers whose status could advise the user.
+     * During a migration, one of three voters has no data, so losing a second disk would need a restore (rule 10).
+     * During a stop or a rollback, no servers run, so the status cannot advise the user.
      */
     private boolean excludes(Move move) {
         return switch (this) {

@@ -23,7 +23,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jboss.logging.Logger;
 
-/** The history of a walk, and the log of every container that ran in it: Kubernetes deletes a log with its pod. */
+/**
+ * Records the history of a walk, and saves every container's log, because Kubernetes deletes a log together with its
+ * pod.
+ */
 final class Journal implements AutoCloseable, ResourceEventHandler<Pod> {
 
     private static final Logger LOG = Logger.getLogger(Journal.class);
@@ -77,7 +80,7 @@ final class Journal implements AutoCloseable, ResourceEventHandler<Pod> {
     @Override
     public void onDelete(Pod pod, boolean finalStateUnknown) {}
 
-    /** A fault may break the stream. The next change of the pod then reads the log again, from its beginning. */
+    /** A fault may break the stream. The pod's next update then reads the log again from the start. */
     private void follow(String pod, ContainerStatus container) {
         String started = container.getState().getRunning().getStartedAt().replace(":", "");
         Path file = directory.resolve(pod + "-" + started + "-" + Instant.now().getEpochSecond() + ".log");

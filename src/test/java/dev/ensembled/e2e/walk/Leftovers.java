@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What should not exist for an ensemble that has settled. */
+/** Finds objects that should no longer exist once an ensemble has settled. */
 record Leftovers(Stage stage, String ensemble, WalkSpec spec) {
 
     List<String> find() {
@@ -48,13 +48,13 @@ record Leftovers(Stage stage, String ensemble, WalkSpec spec) {
         return found;
     }
 
-    /** As docs/storage.md asks of a user who has removed the log volume. */
+    /** Does what docs/storage.md tells a user to do after removing the log volume. */
     void deleteEmptiedLogVolumes() {
         claims().filter(claim -> !spec.has(Field.LOG_VOLUME) && name(claim).startsWith("datalog-"))
                 .forEach(claim -> stage.client().resource(claim).delete());
     }
 
-    /** As docs/nodes.md asks of a user who has removed a server while the ensemble had no quorum. */
+    /** Does what docs/nodes.md tells a user to do after removing a server while the ensemble had no quorum. */
     void deleteVolumesOfRemovedServers() {
         claims().filter(claim -> Integer.parseInt(name(claim).replaceFirst(".*-", "")) >= spec.servers())
                 .forEach(claim -> stage.client().resource(claim).delete());

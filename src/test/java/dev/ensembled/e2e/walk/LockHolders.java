@@ -13,7 +13,10 @@ import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.retry.RetryOneTime;
 import org.jboss.logging.Logger;
 
-/** Two Curator clients that compete for one lock. Each one gives it up when its connection is suspended, as Curator's manual demands. */
+/**
+ * Two Curator clients that compete for one lock. Each treats the lock as lost when its connection is suspended, as
+ * Curator's manual requires.
+ */
 final class LockHolders implements AutoCloseable {
 
     private static final Logger LOG = Logger.getLogger(LockHolders.class);
@@ -32,7 +35,7 @@ final class LockHolders implements AutoCloseable {
         return acquisitions.get();
     }
 
-    /** Returns the times, since the last call, at which a client got the lock while the other one held it. */
+    /** Returns the times since the last call at which both clients held the lock. */
     List<Instant> takeOverlaps() {
         List<Instant> taken = new ArrayList<>(overlaps);
         overlaps.removeAll(taken);

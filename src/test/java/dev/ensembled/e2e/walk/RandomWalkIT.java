@@ -22,16 +22,17 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Two ensembles live through random changes and faults, so that they age. In each round:
+ * Puts two long-lived ensembles through random changes and faults. In each round:
  *
  * <ol>
  *   <li>Each ensemble gets a {@link Change}, which may be reverted or followed by a second one in mid-rollout.
- *   <li>A {@link Fault} strikes at a random moment, and ends.
- *   <li>Both ensembles must become Ready, with no help beyond the advice for lost volumes, and pass the {@linkplain Subject#check checks}.
+ *   <li>A {@link Fault} starts at a random moment, and is later repaired.
+ *   <li>Both ensembles must become Ready, with no help beyond the advice for lost volumes, and pass the {@linkplain
+ *       Subject#check checks}.
  * </ol>
  *
- * <p>The seed decides what happens, but not the exact moments. An ensemble that does not become Ready ends the walk; other findings are
- * collected.
+ * <p>The seed determines what happens, but not the exact timing. An ensemble that does not become Ready aborts the
+ * walk; other findings are collected.
  */
 @Tag("long")
 @Isolated("breaks nodes and the control plane")
@@ -84,7 +85,7 @@ class RandomWalkIT {
         assertThat(findings).as(journal::describe).isEmpty();
     }
 
-    /** With every second seed, the second ensemble has a past: it is adopted or restored. */
+    /** For odd seeds, the second ensemble is adopted or restored rather than new. */
     private void start() {
         Subject first = Subject.create(STAGE, journal, "kafka", WalkSpec.first(random));
         subjects.add(first);

@@ -16,12 +16,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
-/** One fault from its beginning to its end, and which pauses in writes it explains. */
+/** Injects one fault and repairs it, and decides which pauses in writes the fault explains. */
 final class Strike {
 
     private static final List<String> NODES = List.of("node-1", "node-2", "node-3");
 
-    /** Followers wait for a silent leader for {@code syncLimit}, 10 s; then the election gets the usual 5 s. */
+    /** Followers wait for a silent leader for {@code syncLimit}, 10 s; the election then gets the usual 5 s. */
     private static final Duration FAILOVER = Duration.ofSeconds(15);
 
     /** After a power cut, a kubelet takes up to 35 s to start its containers, and then all servers of both ensembles share the cores. */
@@ -34,8 +34,8 @@ final class Strike {
     private final Duration duration;
     private final ClusterFaults faults = new ClusterFaults();
 
-    /** The pods whose servers the fault took away. */
-    private final Set<String> struck = new TreeSet<>();
+    /** The pods whose servers the fault took down. */
+    private final Set<String> affected = new TreeSet<>();
 
     private Instant began = Instant.MAX;
     private Instant ended = Instant.MAX;
@@ -48,35 +48,35 @@ final class Strike {
         this.duration = duration;
     }
 
-    /** Returns when the fault has ended, and the nodes and the daemon are back. */
+    /** Returns when the fault is over, and the nodes and the daemon are back. */
     void run(Fault fault) {
         String node = NODES.get(random.nextInt(NODES.size()));
         began = Instant.now();
         journal.add(fault + " begins" + (fault.name().startsWith("NODE_") ? " on " + node : ""));
         switch (fault) {
-            case NODE_OFF -> powerOff(List.of(node), this::last);
+            case NODE_OFF -> powerOff(List.of(node), this::waitOut);
             case NODE_CUT_OFF -> cutOff(List.of(strikeNode(node)));
-            case NODE_FROZEN -> faults.whileFrozen(strikeNode(node), this::last);
+            case NODE_FROZEN -> faults.whileFrozen(strikeNode(node), this::waitOut);
             case NODE_DRAINED -> drain(node);
             case NODE_DELETED ->
                 powerOff(List.of(node), () -> {
                     stage.client().nodes().withName(node).delete();
-                    last();
+                    waitOut();
                 });
             case TWO_NODES_DELETED -> deleteTwoNodes();
             case DIRECTORY_LOST ->
                 powerOff(List.of(node), () -> subjects.forEach(subject -> subject.loseDirectoryOn(node)));
-            case DISK_LOST -> subjects.forEach(subject -> struck.add(subject.loseDisk(random)));
+            case DISK_LOST -> subjects.forEach(subject -> affected.add(subject.loseDisk(random)));
             case LEADER_CUT_OFF -> cutOffLeaders();
             case ALL_PODS_DELETED -> deleteAllPods();
-            case POWER_CUT -> powerOff(NODES, this::last);
-            case API_SERVER_DOWN -> faults.without("apiserver", this::last);
-            case DNS_DOWN -> faults.without("dns", this::last);
-            case DAEMON_DOWN -> stage.daemon().whileStopped(this::last);
-            case BUSY_CPUS -> BusyCores.during(this::last);
+            case POWER_CUT -> powerOff(NODES, this::waitOut);
+            case API_SERVER_DOWN -> faults.without("apiserver", this::waitOut);
+            case DNS_DOWN -> faults.without("dns", this::waitOut);
+            case DAEMON_DOWN -> stage.daemon().whileStopped(this::waitOut);
+            case BUSY_CPUS -> BusyCores.during(this::waitOut);
         }
         ended = Instant.now();
-        journal.add(fault + " has ended" + (struck.isEmpty() ? "" : "; it took away " + struck));
+        journal.add(fault + " has ended" + (affected.isEmpty() ? "" : "; it took away " + affected));
         await("all nodes are ready")
                 .atMost(Duration.ofMinutes(3))
                 .ignoreExceptions()
@@ -87,11 +87,11 @@ final class Strike {
     }
 
     /**
-     * Whether this fault explains that no write was acknowledged between two times. If the other voters were a quorum, it explains one
-     * failover. Otherwise it explains a pause until the servers have had time to return.
+     * Whether this fault explains a pause in writes between two times. If the remaining voters were a quorum, it
+     * explains one failover. Otherwise it explains a pause until the servers have had time to recover.
      */
     boolean explains(Subject subject, Instant from, Instant to) {
-        Set<String> away = new TreeSet<>(struck);
+        Set<String> away = new TreeSet<>(affected);
         away.removeIf(pod -> !pod.startsWith(subject.name() + "-"));
         if (away.isEmpty() || to.isBefore(began)) {
             return false;
@@ -101,7 +101,7 @@ final class Strike {
         return !to.isAfter(latest);
     }
 
-    private void last() {
+    private void waitOut() {
         sleep(duration);
     }
 
@@ -124,7 +124,7 @@ final class Strike {
         pods().stream()
                 .filter(pod -> pod.node().equals(node))
                 .map(PodEvent::pod)
-                .forEach(struck::add);
+                .forEach(affected::add);
         return node;
     }
 
@@ -137,7 +137,10 @@ final class Strike {
         }
     }
 
-    /** The daemon's node stays, since it has the backups. The others return once the user has recovered each ensemble that needs it. */
+    /**
+     * Spares the daemon's node, which has the backups. The other nodes return once the user has recovered each ensemble
+     * that needs it.
+     */
     private void deleteTwoNodes() {
         String kept = stage.daemon().pod().orElseThrow().getSpec().getNodeName();
         List<String> lost = NODES.stream().filter(node -> !node.equals(kept)).toList();
@@ -153,7 +156,7 @@ final class Strike {
     private void cutOff(Collection<String> targets) {
         try {
             targets.forEach(faults::isolate);
-            last();
+            waitOut();
         } finally {
             faults.heal();
         }
@@ -163,7 +166,7 @@ final class Strike {
         List<String> leaders = subjects.stream()
                 .flatMap(subject -> subject.ensemble().podsThatAre("leading - broadcast").stream())
                 .toList();
-        struck.addAll(leaders);
+        affected.addAll(leaders);
         cutOff(pods().stream()
                 .filter(pod -> leaders.contains(pod.pod()) && !pod.address().isEmpty())
                 .map(PodEvent::address)
@@ -172,7 +175,7 @@ final class Strike {
 
     private void deleteAllPods() {
         for (PodEvent pod : pods()) {
-            struck.add(pod.pod());
+            affected.add(pod.pod());
             stage.client()
                     .pods()
                     .inNamespace(stage.namespace())
@@ -181,7 +184,10 @@ final class Strike {
         }
     }
 
-    /** The PDBs protect the ensembles, so a drain explains no pause. It may not finish in time, as during a restore. */
+    /**
+     * The PDBs protect the ensembles, so a drain explains no pause. The drain may time out, for example during a
+     * restore.
+     */
     private void drain(String node) {
         Process drain = TestCluster.kubectl(
                         "drain",
@@ -191,7 +197,7 @@ final class Strike {
                         "--timeout=" + duration.toSeconds() + "s")
                 .start();
         try {
-            last();
+            waitOut();
         } finally {
             drain.descendants().forEach(ProcessHandle::destroy);
             drain.destroy();

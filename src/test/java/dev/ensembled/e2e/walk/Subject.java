@@ -35,13 +35,15 @@ import java.util.concurrent.Callable;
 import java.util.random.RandomGenerator;
 import org.awaitility.core.ConditionTimeoutException;
 
-/** One ensemble of the walk: what a user does to it, and what must hold after each round. */
+/** One ensemble of the walk: the user's actions on it, and the checks after each round. */
 final class Subject implements AutoCloseable {
 
     /** A change may take several rolling restarts, and a failed backup is retried after a minute. */
     private static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("walk.timeout", 600));
 
-    /** The label that numbers the pushes. The commit in the status does not, since a fetch may skip commits. */
+    /**
+     * A label that numbers the pushes. The commit in the status cannot identify them, because a fetch may skip commits.
+     */
     private static final String PUSH = "example.com/push";
 
     private final Stage stage;
@@ -121,7 +123,7 @@ final class Subject implements AutoCloseable {
     private void push(EnsembleFile file) {
         pushes++;
         journal.add(name() + ": push " + pushes + ", " + spec.values());
-        // Both ensembles use one clone.
+        // Both ensembles share one clone.
         synchronized (stage) {
             stage.pushWithoutHint(file.with("service: {labels: {" + PUSH + ": '" + pushes + "'}}"));
         }
@@ -132,21 +134,21 @@ final class Subject implements AutoCloseable {
         }
     }
 
-    /** A second CA restarts the servers. The push makes the daemon read the Secrets at once. */
+    /** Adding a second CA restarts the servers. The push makes the daemon read the Secrets immediately. */
     void renewCertificates() {
         issueCertificates(new TestAuthority("next").pem());
         push(spec.next(Field.CONNECTIONS));
     }
 
-    private void issueCertificates(String otherAuthority) {
+    private void issueCertificates(String additionalCa) {
         for (String use : List.of("quorum", "client")) {
             Map<String, String> secret = new TreeMap<>(authority.issue());
-            secret.merge("ca.crt", otherAuthority, String::concat);
+            secret.merge("ca.crt", additionalCa, String::concat);
             retry(() -> stage.secret(name() + "-" + use + "-tls", secret));
         }
     }
 
-    /** The spec stays refused for long enough that the fault has to be repaired beside it. */
+    /** The spec stays rejected for so long that the daemon has to repair the fault in the meantime. */
     void pushRefusedDowngrade() {
         push(spec.applyTo(base).with("version: 3.8.6").with("allow: {}"));
         until(
@@ -163,16 +165,16 @@ final class Subject implements AutoCloseable {
     }
 
     void backUp() {
-        Instant asked = Instant.now().truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
-        Strike.sleep(Duration.between(Instant.now(), asked));
+        Instant requested = Instant.now().truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
+        Strike.sleep(Duration.between(Instant.now(), requested));
         if (spec.has(Field.BACKUP)) {
-            annotate(Requests.BACK_UP, asked.toString());
+            annotate(Requests.BACK_UP, requested.toString());
         } else {
             push(spec.next(Field.BACKUP));
         }
         until(
                 "has a new backup",
-                () -> newestBackup().filter(time -> !time.isBefore(asked)).isPresent());
+                () -> newestBackup().filter(time -> !time.isBefore(requested)).isPresent());
     }
 
     boolean hasBackup() {
@@ -183,7 +185,7 @@ final class Subject implements AutoCloseable {
         return new Backups(stage, ensemble).times().stream().map(Instant::parse).max(Instant::compareTo);
     }
 
-    /** A fault may cancel the rollback; then no write may be lost. */
+    /** A fault may cancel the rollback, in which case no write may be lost. */
     void rollBack() {
         Instant backup = newestBackup().orElseThrow();
         String request = new RollbackRequest(backup, ensemble.status("sanityTested"), Instant.now()).value();
@@ -246,7 +248,10 @@ final class Subject implements AutoCloseable {
         });
     }
 
-    /** Waits for a leader or the loss of the quorum. A survivor may lack the writes of the last seconds before the fault. */
+    /**
+     * Waits for a leader or the loss of the quorum, and then recovers if the status advises it. A survivor may lack the
+     * writes of the last seconds before the fault.
+     */
     void recoverIfAdvised(Instant fault) {
         until(
                 "has a leader, or has lost its data",
@@ -263,7 +268,10 @@ final class Subject implements AutoCloseable {
         }
     }
 
-    /** A voter on a local disk is rebuilt when it moves, and the next round may take away another disk. */
+    /**
+     * Waits for any rebalancing: a voter on a local disk is rebuilt when it moves, and the next round may destroy
+     * another disk.
+     */
     void awaitSpread() {
         until(
                 "is spread",
@@ -293,7 +301,10 @@ final class Subject implements AutoCloseable {
                         .equals(String.valueOf(resource.<Object>get("status", "observedGeneration")));
     }
 
-    /** Returns what is wrong after a round: lost writes, a shared lock, a pause that the fault does not explain, a false alarm, or leftover objects. */
+    /**
+     * Returns the findings of a round: lost writes, a lock held twice, a pause that the fault does not explain, a false
+     * alarm, or leftover objects.
+     */
     List<String> check(Instant start, Move move, Strike strike) {
         // The writes that are forgotten after a recovery would look like one long pause.
         boolean wasRestored = rolledBackTo.isPresent();
@@ -324,7 +335,7 @@ final class Subject implements AutoCloseable {
         return found.stream().map(finding -> name() + ": " + finding).toList();
     }
 
-    /** The pods that were away for a restart at some time between these two. */
+    /** The pods that were down for a restart at any point between these times. */
     List<String> podsRestartedBetween(Instant from, Instant to) {
         PodHistory history = ensemble.pods().since(from.minus(Duration.ofMinutes(1)));
         return history.takedowns().stream()
@@ -338,14 +349,14 @@ final class Subject implements AutoCloseable {
 
     /** Whether the other voters are a quorum in each membership that the ensemble may have had in this round. */
     boolean toleratesLossOf(Set<String> pods) {
-        int most = Math.max(votersBefore, spec.voters());
+        int maxVoters = Math.max(votersBefore, spec.voters());
         long lost = pods.stream()
-                .filter(pod -> Integer.parseInt(pod.substring(name().length() + 1)) < most)
+                .filter(pod -> Integer.parseInt(pod.substring(name().length() + 1)) < maxVoters)
                 .count();
         return lost <= Math.min(votersBefore, spec.voters()) / 2;
     }
 
-    /** The API server may be down meanwhile. */
+    /** Retries a call, because the API server may be down. */
     private void retry(Runnable call) {
         until("gets a request", () -> {
             call.run();
