@@ -29,8 +29,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An ensemble that another tool has created is adopted under load: with the file that the command prints, one restart of each server, and without a
- * lost write.
+ * Adopts ensembles that other tools have created, under load. The file that {@code ensembled adopt} prints causes one
+ * restart of each server, and no write is lost.
  */
 class AdoptionIT {
     private static final String TTL = "/for-a-day";
@@ -43,7 +43,7 @@ class AdoptionIT {
     Path clone;
 
     @Test
-    void ensembleOfTheTutorialIsAdopted() {
+    void tutorialEnsembleIsAdopted() {
         try (ExistingEnsemble existing = new ExistingEnsemble(STAGE.client(), STAGE.namespace(), "tutorial")) {
             adopt("Tutorial of Kubernetes", existing, "zk-cs");
         }
@@ -51,7 +51,7 @@ class AdoptionIT {
 
     @Test
     @Tag("long")
-    void ensembleOfTheOlderTutorialIsAdoptedAndItsBudgetReplaced() {
+    void olderTutorialEnsembleIsAdoptedAndItsPdbReplaced() {
         try (ExistingEnsemble existing = new ExistingEnsemble(STAGE.client(), STAGE.namespace(), "older-tutorial")) {
             Adopted adopted = adopt("Older tutorial", existing, "zk-client");
 
@@ -63,7 +63,7 @@ class AdoptionIT {
 
     @Test
     @Tag("long")
-    void ensembleOfAHelmReleaseIsAdoptedOnceTheReleaseHasLetItGo() {
+    void helmEnsembleIsAdoptedOnceHelmNoLongerOwnsIt() {
         try (ExistingEnsemble existing = new ExistingEnsemble(STAGE.client(), STAGE.namespace(), "bitnami")) {
             // Given a Helm release that still owns the objects
             EnsembleFile file = existing.file(existing.describe().out()).with("rollout: {settle: 3s}");
@@ -74,7 +74,7 @@ class AdoptionIT {
                 assertThat(ensemble.statefulSet().getMetadata().getLabels())
                         .containsEntry("app.kubernetes.io/managed-by", "Helm");
                 assertThat(existing.pods().uids()).isEqualTo(pods);
-                // When a person runs the last command of the reason, then it is adopted
+                // When the user runs the last command in the reason, then the ensemble is adopted
                 String command = reason.replaceFirst("(?s).*: kubectl ", "");
                 adopt("Chart of Bitnami", existing, "solr-zookeeper", () -> TestCluster.kubectl(command.split(" "))
                         .run());
@@ -84,7 +84,7 @@ class AdoptionIT {
 
     @Test
     @Tag("long")
-    void ensembleOfAnOperatorIsAdoptedWithItsDynamicMembershipAndLetGo() {
+    void operatorEnsembleIsAdoptedWithItsDynamicMembershipAndThenOrphaned() {
         try (ExistingEnsemble existing = new ExistingEnsemble(STAGE.client(), STAGE.namespace(), "pravega")) {
             Adopted adopted = adopt("Operator of pravega", existing, "pinot-client");
 
@@ -96,7 +96,7 @@ class AdoptionIT {
                     .until(() -> adopted.ensemble().status("source", "state").equals("Orphaned"));
             adopted.ensemble().resourceHandle().delete();
             STAGE.nothingRestartsFor(Duration.ofSeconds(5), adopted.ensemble());
-            // Then Kubernetes can roll it, and no write is lost
+            // Then Kubernetes can restart the servers, and no write is lost
             try (RollUnderLoad load = new RollUnderLoad(existing.pods(), existing.address("pinot-client"))) {
                 load.begin();
                 existing.rollByKubernetes();
@@ -107,7 +107,7 @@ class AdoptionIT {
 
     @Test
     @Tag("long")
-    void ensembleOfTheIncubatorChartIsAdoptedAndThenScaled() {
+    void incubatorChartEnsembleIsAdoptedAndThenScaled() {
         try (ExistingEnsemble existing = new ExistingEnsemble(STAGE.client(), STAGE.namespace(), "incubator")) {
             Adopted adopted = adopt("Chart of the incubator", existing, "hbase-zookeeper");
 
@@ -120,18 +120,18 @@ class AdoptionIT {
 
     @Test
     @Tag("long")
-    @SuppressWarnings("try") // The client's close() may be interrupted, which ends the test.
+    @SuppressWarnings("try") // The client's close() may be interrupted, which fails the test.
     void ensembleKeepsItsIdsAndPorts() throws Exception {
         try (ExistingEnsemble existing = new ExistingEnsemble(STAGE.client(), STAGE.namespace(), "other-ports")) {
             Adopted adopted = adopt("Other ids and ports", existing, "multi-cs");
 
-            // Then it can be scaled, and turned back
+            // Then the ensemble can be scaled up and down again
             STAGE.awaitSettled(adopted.ensemble(), STAGE.push(adopted.file().voters(5)));
             assertThat(adopted.ensemble().followers()).hasSize(4);
             STAGE.awaitSettled(adopted.ensemble(), STAGE.push(adopted.file()));
             assertThat(adopted.ensemble().status("leader")).isIn("0", "1", "2");
 
-            // And its data comes back from a backup
+            // And its data can be restored from a backup
             try (ZooKeeper client = new ZooKeeper(existing.address("multi-cs"), 10_000, event -> {})) {
                 client.create(KEPT, null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             }
@@ -145,10 +145,13 @@ class AdoptionIT {
         }
     }
 
-    /** As the manifests of the ClickHouse operator create it: the first server has ten of twelve votes, and always leads. */
+    /**
+     * The ClickHouse operator's manifests give the first server ten of twelve votes, so that server is always the
+     * leader.
+     */
     @Test
     @Tag("long")
-    @SuppressWarnings("try") // The client's close() may be interrupted, which ends the test.
+    @SuppressWarnings("try") // The client's close() may be interrupted, which fails the test.
     void ensembleWithOneIndispensableServerIsAdoptedAfterAnApprovalAndKeepsItsTtlZnodes() throws Exception {
         try (ExistingEnsemble existing = new ExistingEnsemble(STAGE.client(), STAGE.namespace(), "clickhouse")) {
             try (ZooKeeper client = new ZooKeeper(existing.address("zookeeper"), 10_000, event -> {})) {
@@ -178,7 +181,11 @@ class AdoptionIT {
         return adopt(title, existing, service, () -> {});
     }
 
-    /** @param release lets the former owner go, once clients write */
+    /**
+     * Adopts the ensemble under load.
+     *
+     * @param release makes the previous owner release the objects; runs once the clients write
+     */
     private Adopted adopt(String title, ExistingEnsemble existing, String service, Runnable release) {
         CommandRun described = existing.describe();
         assertThat(described.err()).isEmpty();
@@ -198,7 +205,7 @@ class AdoptionIT {
             assertThat(roll.pods().order()).doesNotHaveDuplicates().last().isEqualTo(leader);
             assertThat(roll.leaders().leaderChanges()).isEqualTo(1);
             assertThat(roll.missing()).isEmpty();
-            // With the same addresses and volumes
+            // And the addresses and volumes are unchanged
             assertThat(existing.kept()).isEqualTo(kept);
             List<String> lines = new ArrayList<>(RollFigures.HEADER);
             lines.add(roll.row(title));

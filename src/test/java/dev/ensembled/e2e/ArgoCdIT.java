@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The real Argo CD, configured as docs/platforms.md says. */
+/** Runs the real Argo CD, configured as in docs/platforms.md. */
 @Tag("long")
 @EnabledIfEnvironmentVariable(named = Peer.SCRIPT, matches = ".+", disabledReason = Peer.MISSING)
 class ArgoCdIT {
@@ -38,7 +38,7 @@ class ArgoCdIT {
 
     private static Recipe manual;
 
-    /** Names the Application of a test, and the namespace of its daemon. */
+    /** The name of this test's Application, and of its daemon's namespace. */
     private final String home = "e2e-argo-app-" + Long.toString(System.currentTimeMillis(), 36);
 
     @BeforeAll
@@ -63,7 +63,7 @@ class ArgoCdIT {
     void oneApplicationInstallsTheChartAndAnEnsembleAndDeletesBoth() throws IOException {
         EnsembleFile file = EnsembleFile.of(home + "-zk", "kafka-zk", 1).with("deletionPolicy: Delete");
         ARGO.copyChart();
-        String commit = pushInItsWave(file);
+        String commit = pushWithSyncWave(file);
         ObjectNode application = application();
         try (Ensemble ensemble = new Ensemble(STAGE.client(), file)) {
             // When the Application is created, then it becomes healthy with its ensemble, and stays in sync
@@ -72,14 +72,15 @@ class ArgoCdIT {
             assertThat(ensemble.condition("Ready")).isEqualTo("True");
             assertThat(ARGO.get(path()).at("/status/resources").findValuesAsText("kind"))
                     .contains("CustomResourceDefinition", "Deployment", "ZooKeeperEnsemble");
-            staysInSync();
+            assertStaysInSync();
 
             // When the ensemble stalls, then the Application is degraded until a revert
-            awaitSynced(pushInItsWave(file.with("tls: {quorum: true}")), "Degraded");
-            commit = pushInItsWave(file);
+            awaitSynced(pushWithSyncWave(file.with("tls: {quorum: true}")), "Degraded");
+            commit = pushWithSyncWave(file);
             awaitSynced(commit, "Healthy");
 
-            // Other scenarios use the CRD, so the Application that is deleted with its resources never had it
+            // Other scenarios use the CRD, so re-create the Application without the CRD before deleting it with its
+            // resources
             TestCluster.kubectl("delete", "-n", "argocd", "application", home).run();
             values(application).put("definition", false);
             application.withObject("/metadata").putArray("finalizers").add("resources-finalizer.argocd.argoproj.io");
@@ -89,7 +90,7 @@ class ArgoCdIT {
                     .findValuesAsText("kind")
                     .contains("ZooKeeperEnsemble"));
 
-            // When it is deleted, then the daemon lives long enough to delete the ensemble
+            // When the Application is deleted, then the daemon runs long enough to delete the ensemble
             TestCluster.kubectl("delete", "-n", "argocd", "application", home)
                     .within(TIMEOUT)
                     .run();
@@ -114,7 +115,7 @@ class ArgoCdIT {
         ARGO.apply(applicationOf("installation"));
 
         awaitSynced(commit, "Healthy");
-        staysInSync();
+        assertStaysInSync();
     }
 
     @Test
@@ -136,7 +137,7 @@ class ArgoCdIT {
         assertThat(ensemble.resource().<Object>get("spec", "rollout", "windows"))
                 .isNull();
 
-        // When it is handed back, then Argo CD does not prune it
+        // When the ensemble is handed back, then Argo CD does not prune it
         String uid = ensemble.resource().getMetadata().getUid();
         STAGE.awaitSettled(ensemble, STAGE.push(file));
         awaitSynced(ARGO.repository().remove(file.path()).push("Hand back"), "Healthy");
@@ -147,7 +148,7 @@ class ArgoCdIT {
         STAGE.awaitSettled(ensemble, STAGE.push(withWindow));
         assertThat(ensemble.resource().getMetadata().getUid()).isEqualTo(uid);
 
-        // When Argo CD has it again and prunes it, then the server keeps running
+        // When Argo CD takes over again and prunes the resource, then the server keeps running
         awaitSynced(ARGO.takeOver(STAGE, ensemble, withWindow, "argocd-controller"), "Healthy");
         awaitSynced(ARGO.repository().remove(file.path()).push("Prune"), "Healthy");
         assertThat(ensemble.resource()).isNull();
@@ -155,7 +156,7 @@ class ArgoCdIT {
         assertThat(ensemble.servesAtNewestRevision()).isTrue();
     }
 
-    private String pushInItsWave(EnsembleFile file) throws IOException {
+    private String pushWithSyncWave(EnsembleFile file) throws IOException {
         JsonNode resource = YAML.readTree(file.yaml());
         resource.withObject("/metadata")
                 .set("annotations", YAML.readTree(manual.block("metadata:")).at("/metadata/annotations"));
@@ -207,8 +208,8 @@ class ArgoCdIT {
                         && app.at("/status/health/status").asText().equals(health));
     }
 
-    /** Lasts longer than Argo CD's interval between two comparisons. */
-    private void staysInSync() {
+    /** Checks for longer than Argo CD's comparison interval. */
+    private void assertStaysInSync() {
         await("the Application stays in sync")
                 .during(Duration.ofSeconds(15))
                 .atMost(Duration.ofSeconds(30))

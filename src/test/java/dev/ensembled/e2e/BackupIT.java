@@ -23,10 +23,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Backups during load and a roll; all disks of the ensemble are lost, and it comes back; a copy of it in a newer version. */
+/**
+ * Takes backups under load and during a rolling restart. Then restores the ensemble after the loss of all disks,
+ * restores subtrees, and creates a copy on a newer version.
+ */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class BackupIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(8);
+    private static final Duration TIMEOUT = Duration.ofMinutes(8);
     private static final String CONFIG =
             "extendedTypesEnabled: true, maxSessionTimeout: " + EarlierSession.TIMEOUT_MILLIS;
 
@@ -48,7 +51,7 @@ class BackupIT {
 
     @Test
     @Order(1)
-    void backupsAreMadeWhileClientsWriteAndServersRoll() throws Exception {
+    void backupsAreTakenUnderLoadDuringARollingRestart() throws Exception {
         file = STAGE.file("solr", 3)
                 .with("version: 3.8.6")
                 .with("backup: {cron: '0 3 * * *'}")
@@ -59,12 +62,12 @@ class BackupIT {
         int made = 1;
         session = new EarlierSession(ensemble.clientAddress() + ":2181");
 
-        // When clients write, a member is added and a setting rolls out, and backups are asked for one after the other
+        // When backups are requested one after another while clients write, a member is added and a setting rolls out
         try (PairingClient client = PairingClient.at(ensemble.clientAddress() + ":2181")) {
             String commit = STAGE.push(file.observers(1).with("config: {" + CONFIG + ", maxClientCnxns: 70}"));
             while (!ensemble.condition("Ready").equals("True") || made < 3) {
                 saved = client.acknowledged();
-                ask(made);
+                requestBackup(made);
                 newest = backups.awaitAfter(newest);
                 made++;
             }
@@ -74,14 +77,14 @@ class BackupIT {
                     List.of("- backups: " + made + ", longest write: " + client.longestMillis() + " ms"));
         }
 
-        // Then nothing of them is left beside the servers
+        // Then no backup pod is left
         await("the end of the pod that made the last one")
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> STAGE.client().pods().inNamespace(STAGE.namespace()).list().getItems().stream()
                         .noneMatch(pod -> pod.getMetadata().getName().startsWith("solr-backup")));
     }
 
-    private static void ask(int number) {
+    private static void requestBackup(int number) {
         TestCluster.kubectl("annotate", "--overwrite", "--namespace", STAGE.namespace(), "zke", "solr")
                 .and("ensembled.dev/back-up=" + number)
                 .run();
@@ -89,38 +92,41 @@ class BackupIT {
 
     @Test
     @Order(2)
-    void ensembleWithoutAnyDiskComesBackByTheCommandInItsStatus() throws Exception {
+    void commandInTheStatusRestoresAnEnsembleThatLostAllDisks() throws Exception {
         Duration outage = backups.comeBackAfterTheLossOfAllDisks();
 
         Report.add("All disks lost", List.of("- until Ready: " + Figures.seconds(outage)));
-        requireData(ensemble);
+        assertData(ensemble);
     }
 
     @Test
     @Order(3)
-    void aPartThatWasDeletedComesBackByCommand() throws Exception {
+    void restoreCommandRecoversDeletedSubtrees() throws Exception {
         PairingClient.deleteAll(ensemble.clientAddress() + ":2181");
 
         for (String path : List.of("/pairs", "/ttl")) {
             backups.restore(path);
         }
 
-        requireData(ensemble);
+        assertData(ensemble);
     }
 
     @Test
     @Order(4)
-    void anotherEnsembleBeginsWithTheBackupInANewerVersion() throws Exception {
+    void newEnsembleOnANewerVersionIsRestoredFromTheBackup() throws Exception {
         Ensemble copy = STAGE.create(STAGE.file("copy", 3)
                 .with("version: 3.9.5")
                 .with("config: {" + CONFIG + "}")
                 .with("restore: {ensemble: " + STAGE.namespace() + "/solr}"));
 
-        requireData(copy);
+        assertData(copy);
     }
 
-    /** All servers have the same, with what was acknowledged before the last backup began, no half of a transaction, the TTL znode, and no earlier session. */
-    private static void requireData(Ensemble restored) throws Exception {
+    /**
+     * Asserts that all servers have the same data: every write acknowledged before the last backup began, no partial
+     * transaction, the TTL znode, and no earlier session.
+     */
+    private static void assertData(Ensemble restored) throws Exception {
         Set<Integer> pairs = new TreeSet<>();
         for (String server : restored.pods().addresses().values()) {
             session.requireEndedAt(server + ":2181");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A change that waits, fails or is rejected, while pods and disks are lost: docs/invariants.md, rules 13 and 14. */
+/** Pods and disks are lost while a change waits, fails or is rejected (docs/invariants.md, rules 13 and 14). */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class BlockedChangeIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
@@ -62,14 +62,14 @@ class BlockedChangeIT {
         STAGE.awaitGate(ensemble, STAGE.push(file.with(APPROVAL).with(BAD_IMAGE)), "approval");
         assertThat(ensemble.reason("ReleasePending")).isEqualTo("Approval");
 
-        // When two pods are lost, then they come back as they were
-        comeBackOn(revision, () -> STAGE.deleteAtOnce(ensemble.followers()));
+        // When two pods are lost, then they are re-created on the current revision
+        assertPodsReturnOn(revision, () -> STAGE.deleteAtOnce(ensemble.followers()));
 
-        // When the StatefulSet is deleted with all pods, then it comes back as it was, too
-        comeBackOn(
+        // When the StatefulSet is deleted with all its pods, then it is also re-created on that revision
+        assertPodsReturnOn(
                 revision, () -> STAGE.client().resource(ensemble.statefulSet()).delete());
 
-        // When the push is reverted, then no server restarts for that, and nothing of it is left
+        // When the push is reverted, then no server restarts, and nothing of the push is left
         Map<String, String> uids = ensemble.pods().uids();
         STAGE.awaitSettled(ensemble, STAGE.push(file));
         assertThat(ensemble.pods().uids()).isEqualTo(uids);
@@ -85,11 +85,11 @@ class BlockedChangeIT {
     @Test
     @Order(2)
     void lostDiskIsReplacedWhileAnExpansionIsRejected() {
-        // Given a larger size on a class that cannot expand
+        // Given a larger size on a StorageClass that does not allow expansion
         STAGE.push(sized(file, "2Gi"));
         assertThat(STAGE.awaitStalled(ensemble, "RefusedByApi")).contains("resize");
 
-        followerLosesItsDiskAndRejoins("resize");
+        assertFollowerRejoinsAfterDiskLoss("resize");
 
         STAGE.awaitSettled(ensemble, STAGE.push(file));
         assertThat(ensemble.condition("ChangeRejected")).isEmpty();
@@ -98,7 +98,7 @@ class BlockedChangeIT {
     @Test
     @Order(3)
     void lostPodComesBackOnTheTestedRevisionWhileTheNewOneFails() {
-        // Given a released image with which the first server does not start
+        // Given a new image in the pod template, with which the first server does not start
         String tested = ensemble.statefulSet().getStatus().getUpdateRevision();
         STAGE.push(file.with(BAD_IMAGE));
         await("withdrawn")
@@ -109,7 +109,7 @@ class BlockedChangeIT {
                                 .getUpdateRevision()
                                 .equals(tested));
 
-        // When another pod is lost, then the two are a quorum again
+        // When a second pod is lost, then it comes back and the quorum is restored
         String lost = ensemble.followers().get(0);
         String uid = ensemble.pods().uids().get(lost);
         STAGE.deleteAtOnce(List.of(lost));
@@ -120,7 +120,7 @@ class BlockedChangeIT {
                         && ensemble.pods().now().get(lost).ready());
         assertThat(ensemble.pods().now().get(lost).revision()).isEqualTo(tested);
 
-        // When the push is reverted, then the failed server heals
+        // When the push is reverted, then the failed server recovers
         STAGE.awaitSettled(ensemble, STAGE.push(file));
         assertThat(ensemble.statefulSet().getStatus().getUpdateRevision()).isEqualTo(tested);
     }
@@ -128,11 +128,11 @@ class BlockedChangeIT {
     @Test
     @Tag("long")
     @Order(4)
-    void lostDiskIsReplacedWhileADowngradeIsRefused() {
+    void lostDiskIsReplacedWhileADowngradeIsRejected() {
         STAGE.push(file.with("version: 3.8.6").voters(5));
         STAGE.awaitStalled(ensemble, "Refused");
 
-        followerLosesItsDiskAndRejoins("spec.allow.downgrade");
+        assertFollowerRejoinsAfterDiskLoss("spec.allow.downgrade");
 
         assertThat(ensemble.versions().values()).containsOnly(TestCluster.zooKeeperVersion());
         STAGE.awaitSettled(ensemble, STAGE.push(file));
@@ -141,8 +141,8 @@ class BlockedChangeIT {
     @Test
     @Tag("long")
     @Order(5)
-    void lostDiskIsReplacedWhileTheSecretsOfAPushMayNotBeRead() {
-        // Given a Role that lists only the Secret which the ensemble has needed so far
+    void lostDiskIsReplacedWhileRbacDeniesTheNewSecrets() {
+        // Given a Role that lists only the Secret that the ensemble has needed so far
         Resource<Role> role =
                 STAGE.client().rbac().roles().inNamespace(STAGE.namespace()).withName("ensembled");
         List<PolicyRule> rules = role.get().getRules();
@@ -159,7 +159,7 @@ class BlockedChangeIT {
             assertThat(STAGE.awaitStalled(ensemble, "RefusedByApi"))
                     .contains("Add this permission to the daemon's Role");
 
-            followerLosesItsDiskAndRejoins("cannot get resource \"secrets\"");
+            assertFollowerRejoinsAfterDiskLoss("cannot get resource \"secrets\"");
             assertThat(ensemble.statefulSet().getStatus().getUpdateRevision()).isEqualTo(revision);
         } finally {
             role.edit(now -> new RoleBuilder(now).withRules(rules).build());
@@ -181,14 +181,14 @@ class BlockedChangeIT {
                 .run();
         STAGE.awaitStalled(ensemble, "InvalidSpec");
 
-        followerLosesItsDiskAndRejoins("ErrorFile");
+        assertFollowerRejoinsAfterDiskLoss("ErrorFile");
     }
 
     private static EnsembleFile sized(EnsembleFile small, String size) {
         return small.with("storage: {size: %s, storageClassName: %s}".formatted(size, storage.className()));
     }
 
-    private static void comeBackOn(String revision, Runnable loss) {
+    private static void assertPodsReturnOn(String revision, Runnable loss) {
         Map<String, String> before = ensemble.pods().uids();
         loss.run();
         await("all serve again")
@@ -201,19 +201,19 @@ class BlockedChangeIT {
                 .allSatisfy(pod -> assertThat(pod.revision()).isEqualTo(revision));
     }
 
-    private static void followerLosesItsDiskAndRejoins(String rejection) {
+    private static void assertFollowerRejoinsAfterDiskLoss(String rejection) {
         try (Ledger ledger = Ledger.open(ensemble.clientAddress())) {
             await("enough is written").atMost(TIMEOUT).until(() -> ledger.size() > 50);
             String victim = ensemble.followers().get(0);
             VolumeClaims volumes = new VolumeClaims(STAGE.client(), STAGE.namespace(), ensemble.name());
 
-            // When a follower loses its disk, then the status has both facts
+            // When a follower loses its disk, then the status reports both the rejection and the lost member
             volumes.delete(volumes.claim(victim));
             STAGE.deleteAtOnce(List.of(victim));
             await("both facts").atMost(TIMEOUT).untilAsserted(() -> assertThat(ensemble.message("Stalled"))
                     .contains(rejection, "Meanwhile", "member"));
 
-            // And it is removed, and votes again with every write
+            // And the member is removed, and rejoins as a voter with every write
             await("removed")
                     .atMost(TIMEOUT)
                     .until(() -> ensemble.status("voters").split(",", -1).length == 2);

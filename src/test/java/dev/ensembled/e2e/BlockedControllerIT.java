@@ -21,8 +21,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * A lost pod comes back although the StatefulSet controller fails at a lower ordinal, as it does while a log volume is added
- * (docs/invariants.md, rule 13).
+ * A lost pod is re-created even though the StatefulSet controller is stuck at a lower ordinal, as happens while a log
+ * volume is added (docs/invariants.md, rule 13).
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class BlockedControllerIT {
@@ -73,12 +73,12 @@ class BlockedControllerIT {
         String observer = voters.remove("kafka-3");
         kubectl("delete", "pvc", "datalog-kafka-0", "datalog-kafka-1", "--ignore-not-found");
         STAGE.push(file.with("storage: {size: 1Gi, log: {size: 1Gi, storageClassName: missing}}"));
-        awaitOtherPod("kafka-3", observer);
+        awaitNewPod("kafka-3", observer);
 
         STAGE.awaitSettled(ensemble, STAGE.push(file));
 
         assertThat(ensemble.pods().uids()).containsAllEntriesOf(voters);
-        requireAllWrites();
+        assertNoWriteIsLost();
     }
 
     @Test
@@ -91,7 +91,7 @@ class BlockedControllerIT {
         for (String pod : List.of("kafka-1", "kafka-2")) {
             String lost = ensemble.pods().uids().get(pod);
             kubectl("delete", "pod", pod, "--wait=false");
-            awaitOtherPod(pod, lost);
+            awaitNewPod(pod, lost);
             awaitServing(pod);
         }
         kubectl("delete", "pdb", "team");
@@ -103,13 +103,13 @@ class BlockedControllerIT {
                 .singleElement()
                 .asString()
                 .contains("4 restarts");
-        requireAllWrites();
+        assertNoWriteIsLost();
     }
 
     @Test
     @Order(4)
     @Tag("long")
-    void claimThatIsNotDeletedYetKeepsOnlyItsOwnPodAway() {
+    void terminatingPvcBlocksOnlyItsOwnPod() {
         kubectl(
                 "patch",
                 "pvc",
@@ -122,32 +122,32 @@ class BlockedControllerIT {
 
         kubectl("delete", "pod", "kafka-2", "--wait=false");
 
-        awaitOtherPod("kafka-2", lost);
+        awaitNewPod("kafka-2", lost);
         awaitServing("kafka-2");
         await().atMost(TIMEOUT).untilAsserted(() -> assertThat(ensemble.status("rollout", "reason"))
                 .contains("data-kafka-0 is still being deleted", "example.com/slow"));
         kubectl("patch", "pvc", "data-kafka-0", "--type=merge", "--patch={\"metadata\": {\"finalizers\": null}}");
         STAGE.awaitSettled(ensemble, ensemble.status("source", "commit"));
-        requireAllWrites();
+        assertNoWriteIsLost();
     }
 
     @Test
     @Order(5)
     @Tag("long")
-    void podThatHasEndedIsReplacedWhileTheControllerIsBlocked() {
+    void terminatedPodIsReplacedWhileTheControllerIsBlocked() {
         // A pod without its labels keeps its name, so the controller cannot create the first ordinal.
         kubectl("label", "pod", "kafka-0", "app.kubernetes.io/instance-");
-        String ended = ensemble.pods().uids().get("kafka-3");
+        String terminated = ensemble.pods().uids().get("kafka-3");
 
         kubectl("patch", "pod", "kafka-3", "--type=merge", "--patch={\"spec\": {\"activeDeadlineSeconds\": 1}}");
 
-        awaitOtherPod("kafka-3", ended);
+        awaitNewPod("kafka-3", terminated);
         awaitServing("kafka-3");
         kubectl("label", "pod", "kafka-0", "app.kubernetes.io/instance=kafka");
         STAGE.awaitSettled(ensemble, ensemble.status("source", "commit"));
     }
 
-    /** Ends with the advice of docs/storage.md for a daemon that cannot be started. */
+    /** The last part follows the advice in docs/storage.md for when the daemon cannot be started. */
     @Test
     @Order(6)
     @Tag("long")
@@ -173,7 +173,7 @@ class BlockedControllerIT {
         STAGE.awaitSettled(solr, STAGE.push(small.with(LOG_VOLUME)));
     }
 
-    private static void awaitOtherPod(String pod, String uid) {
+    private static void awaitNewPod(String pod, String uid) {
         await("a new " + pod)
                 .atMost(TIMEOUT)
                 .until(() -> !ensemble.pods().uids().getOrDefault(pod, uid).equals(uid));
@@ -185,7 +185,7 @@ class BlockedControllerIT {
                 .until(() -> ensemble.pods().now().get(pod).ready());
     }
 
-    private static void requireAllWrites() {
+    private static void assertNoWriteIsLost() {
         assertThat(ledger.missingFrom(ensemble.pods().addresses().values())).isEmpty();
     }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Scenarios 3 and 4: a roll that must not continue stops, reports why, and continues when its gate opens. */
+/** A rolling restart that must not continue stops, reports why, and continues when its gate opens. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class BlockedRollIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -40,22 +40,22 @@ class BlockedRollIT {
 
     @Test
     @Order(2)
-    void rolloutWaitsForABudgetAndContinuesWhenItIsLifted() {
-        // Given a disruption budget of another owner that allows no disruption
+    void rolloutWaitsForAPdbAndContinuesWhenItIsDeleted() {
+        // Given a third party's PDB that allows no disruption
         Instant start = Instant.now();
         Freeze freeze = Freeze.of(STAGE, ensemble);
         // When a change is pushed
         String commit = STAGE.push(file.maxClientConnections(81));
-        // Then the status names the gate and the budget, and nothing restarts
+        // Then the status names the gate and the PDB, and nothing restarts
         await("blocked").atMost(TIMEOUT).untilAsserted(() -> {
             assertThat(ensemble.status("rollout", "gate")).isEqualTo("budget");
             assertThat(ensemble.status("rollout", "reason")).contains(Freeze.NAME);
         });
         STAGE.nothingRestartsFor(Duration.ofSeconds(8), ensemble);
         assertThat(ensemble.pods().since(start).takedowns()).isEmpty();
-        // When the budget is relaxed
+        // When the PDB is deleted
         freeze.lift();
-        // Then the roll continues without a person
+        // Then the rollout continues by itself
         STAGE.awaitSettled(ensemble, commit);
         assertThat(ensemble.pods().since(start).order()).hasSize(3).doesNotHaveDuplicates();
         assertThat(ensemble.everyServerHas("maxClientCnxns", "81")).isTrue();
@@ -93,11 +93,12 @@ class BlockedRollIT {
         Instant start = Instant.now();
         String commit;
         try (EvictionWebhook webhook = new EvictionWebhook(STAGE.client(), STAGE.namespace(), "not during the sale")) {
-            // When a change is pushed that an admission webhook refuses, then the status contains the webhook's message
+            // When a change is pushed and an admission webhook rejects the eviction, then the status contains the
+            // webhook's message
             commit = STAGE.push(file.maxClientConnections(82));
             assertThat(STAGE.awaitGate(ensemble, commit, "eviction-refused")).contains("not during the sale");
             STAGE.nothingRestartsFor(Duration.ofSeconds(4), ensemble);
-            // When the webhook does not answer, then the status reports that
+            // When the webhook is unreachable, then the status reports the failed call
             webhook.die();
             await("the webhook is named").atMost(TIMEOUT).untilAsserted(() -> assertThat(
                             ensemble.status("rollout", "reason"))
@@ -105,7 +106,7 @@ class BlockedRollIT {
             STAGE.nothingRestartsFor(Duration.ofSeconds(4), ensemble);
             assertThat(ensemble.pods().since(start).takedowns()).isEmpty();
         }
-        // When the webhook is removed, then the roll continues without a person
+        // When the webhook is removed, then the rollout continues by itself
         STAGE.awaitSettled(ensemble, commit);
         assertThat(ensemble.pods().since(start).order()).hasSize(3).doesNotHaveDuplicates();
     }

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An ensemble whose clients have to use TLS has scheduled backups in a bucket, from which another installation begins one, as in another cluster. */
+/**
+ * An ensemble that requires client TLS has scheduled backups in a bucket. A second installation, standing in for
+ * another cluster, restores a new ensemble from them.
+ */
 @Tag("long")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class BucketIT {
@@ -59,7 +62,7 @@ class BucketIT {
 
     @Test
     @Order(1)
-    void backupsAreMadeByTheScheduleAndOldOnesDeleted() {
+    void backupsFollowTheScheduleAndOldOnesAreDeleted() {
         FIRST.awaitSettled(
                 ensemble,
                 FIRST.push(FIRST.file("kafka", 3)
@@ -81,7 +84,7 @@ class BucketIT {
 
     @Test
     @Order(2)
-    void aPartAndTheWholeComeBackThroughTls() throws Exception {
+    void subtreeAndFullRestoresWorkOverTls() throws Exception {
         assertThat(backups.restore(KEPT)).contains("as in the backup");
 
         backups.comeBackAfterTheLossOfAllDisks();
@@ -91,8 +94,8 @@ class BucketIT {
 
     @Test
     @Order(3)
-    @SuppressWarnings("try") // The client's close() may be interrupted, which ends the test.
-    void anotherInstallationBeginsAnEnsembleWithTheBackup() throws Exception {
+    @SuppressWarnings("try") // The client's close() may be interrupted, which fails the test.
+    void anotherInstallationRestoresAnEnsembleFromTheBackup() throws Exception {
         Ensemble copy = SECOND.create(SECOND.file("copy", 1)
                 .with("restore: {ensemble: " + FIRST.namespace() + "/kafka, destination: first}"));
 

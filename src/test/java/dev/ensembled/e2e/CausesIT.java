@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The status names the cause that a container's log or termination message has, and its remedy loses no write. */
+/**
+ * The status names the cause found in a container's log or termination message, and the suggested remedy loses no
+ * write.
+ */
 @Tag("long")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class CausesIT {
@@ -49,9 +52,9 @@ class CausesIT {
 
     @Test
     @Order(1)
-    void healthyRollRaisesNoSuspicion() {
+    void healthyRollingRestartReportsNoSuspectedCause() {
         Set<String> reasons = ConcurrentHashMap.newKeySet();
-        String commit = STAGE.push(raised());
+        String commit = STAGE.push(withRaisedBuffer());
 
         await("the roll has ended")
                 .atMost(Duration.ofMinutes(10))
@@ -76,7 +79,7 @@ class CausesIT {
         assertThat(reason).contains("Unreasonable length", "-Djute.maxbuffer=4194304");
         STAGE.nothingRestartsFor(Duration.ofSeconds(20), ensemble);
         assertThat(ensemble.status("voters")).isEqualTo("[1, 2, 3]");
-        STAGE.awaitSettled(ensemble, STAGE.push(raised()));
+        STAGE.awaitSettled(ensemble, STAGE.push(withRaisedBuffer()));
         ensemble.pods().uids().keySet().forEach(pod -> exec(pod, "test ! -e /data/aside"));
     }
 
@@ -88,7 +91,7 @@ class CausesIT {
 
         STAGE.deleteAtOnce(victims);
 
-        runTheCommandOf("member-log-zeros");
+        runSuggestedCommand("member-log-zeros");
     }
 
     @Test
@@ -99,14 +102,14 @@ class CausesIT {
 
         STAGE.deleteAtOnce(List.of(victim));
 
-        runTheCommandOf("member-epoch");
+        runSuggestedCommand("member-epoch");
     }
 
-    private static EnsembleFile raised() {
+    private static EnsembleFile withRaisedBuffer() {
         return file.with("jvm: {heap: 128Mi, options: [-Djute.maxbuffer=8388608]}");
     }
 
-    private static void runTheCommandOf(String gate) {
+    private static void runSuggestedCommand(String gate) {
         String commit = ensemble.status("source", "commit");
         String reason = STAGE.awaitGate(ensemble, commit, gate);
         assertThat(reason).doesNotContain("backup", "revert");

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The real cert-manager, configured as docs/tls.md says. */
+/** Runs the real cert-manager, configured as in docs/tls.md. */
 @Tag("long")
 @EnabledIfEnvironmentVariable(named = Peer.SCRIPT, matches = ".+", disabledReason = Peer.MISSING)
 class CertManagerIT {
@@ -50,8 +50,8 @@ class CertManagerIT {
         Recipe manual = Recipe.of("tls.md", "Change the CA");
         Instant start = Instant.now();
 
-        // When cert-manager replaces the CA and then the certificate, then the servers keep theirs, and the status says
-        // what to do
+        // When cert-manager replaces the CA and then the certificate, then the servers keep their old certificate, and
+        // the status says what to do
         reissue("kafka-zk-ca");
         reissue(SECRET);
         assertThat(STAGE.awaitGate(ensemble, commit, "certificate")).contains("docs/tls.md#change-the-ca");

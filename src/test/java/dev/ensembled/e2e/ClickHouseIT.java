@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A replicated table of two ClickHouse servers that are configured as docs/clients.md says. */
+/** Runs a replicated table on two ClickHouse servers, configured as in docs/clients.md. */
 @Tag("long")
 class ClickHouseIT {
     private static final String TABLE =
@@ -36,7 +36,7 @@ class ClickHouseIT {
         Recipe recipe = Recipe.of("ClickHouse");
         EnsembleFile file = recipe.file(STAGE).with("rollout: {settle: 2s}");
         Ensemble ensemble = STAGE.createWithMovedLeader(file);
-        // This machine cannot ask the cluster's DNS for the address of the Service.
+        // This machine cannot resolve the Service's name through the cluster's DNS.
         String zooKeeper =
                 recipe.block("<zookeeper>").replace(file.name() + ".zookeeper.svc", ensemble.clientAddress());
         try (ClickHouseServer first = new ClickHouseServer(directory.resolve("first"), zooKeeper);

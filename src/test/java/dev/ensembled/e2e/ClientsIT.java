@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What applications get: connection strings, chroots and the Service. */
+/** Tests what applications use: connection strings, chroots and the Service. */
 class ClientsIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String EXPOSED = "service: {type: LoadBalancer, loadBalancerSourceRanges: [192.0.2.0/24],"
@@ -30,7 +30,7 @@ class ClientsIT {
     static final Stage STAGE = new Stage("clients").setting("ENSEMBLED_EXPOSURE=external");
 
     @Test
-    void stringsArePublishedAndTheServiceChangesWithoutARestart() {
+    void connectionStringsArePublishedAndTheServiceChangesWithoutARestart() {
         EnsembleFile file = STAGE.file("search", 1).with("chroots: [/solr]");
         Ensemble ensemble = STAGE.create(file);
         Map<String, String> pods = ensemble.pods().uids();
@@ -40,7 +40,7 @@ class ClientsIT {
                 "servers", "search-0.search-headless." + STAGE.namespace() + ".svc:2181");
         strings.forEach(
                 (key, value) -> assertThat(ensemble.status("connection", key)).isEqualTo(value));
-        awaitStrings("search", strings);
+        awaitConnectionStrings("search", strings);
         assertThat(kubectl(
                         "exec",
                         "search-0",
@@ -55,9 +55,9 @@ class ClientsIT {
                 .contains("numChildren = 0");
 
         kubectl("patch", "configmap", "search-connection", "--patch", "{\"data\": {\"service\": \"other:1\"}}");
-        awaitStrings("search", strings);
+        awaitConnectionStrings("search", strings);
         kubectl("delete", "configmap", "search-connection");
-        awaitStrings("search", strings);
+        awaitConnectionStrings("search", strings);
 
         STAGE.awaitSettled(
                 ensemble, STAGE.push(file.with(EXPOSED).with("config: {standaloneEnabled: false, leaderServes: yes}")));
@@ -88,7 +88,7 @@ class ClientsIT {
     @Test
     @Tag("long")
     void tlsOnlyEnsembleGetsItsChrootAndPublishesOnlyItsTlsPort(@TempDir Path directory) throws Exception {
-        // Given a ConfigMap of somebody else, which holds up nothing
+        // Given someone else's ConfigMap with the same name, which blocks nothing
         kubectl("create", "configmap", "secure-connection", "--from-literal=owner=other");
         TestAuthority authority = new TestAuthority("clients");
         STAGE.secret("secure-client-tls", authority.issue());
@@ -102,13 +102,14 @@ class ClientsIT {
         Path trusted = Files.writeString(directory.resolve("authority.pem"), authority.pem());
         assertThat(SecureClient.children("/apps", ensemble.clientAddress() + ":2281", trusted))
                 .containsExactly("solr");
-        awaitStrings(
+        awaitConnectionStrings(
                 "secure",
                 Map.of(
                         "tlsService", "secure." + STAGE.namespace() + ".svc:2281",
                         "tlsServers", "secure-0.secure-headless." + STAGE.namespace() + ".svc:2281"));
 
-        // When the installation no longer allows an exposure, a deleted Service is repaired without it
+        // When the daemon's policy no longer allows external exposure, then a deleted Service is re-created as
+        // ClusterIP
         STAGE.awaitSettled(ensemble, STAGE.push(file.with(EXPOSED)));
         try {
             allow("cluster");
@@ -126,7 +127,7 @@ class ClientsIT {
         STAGE.daemon().awaitReady();
     }
 
-    private static void awaitStrings(String ensemble, Map<String, String> strings) {
+    private static void awaitConnectionStrings(String ensemble, Map<String, String> strings) {
         await().atMost(TIMEOUT).until(() -> STAGE.configMap(ensemble + "-connection"), strings::equals);
     }
 

@@ -33,13 +33,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Pods and disks are lost: the ensemble recovers without a person and with all acknowledged writes, or reports what a
- * person must do.
+ * When pods and disks are lost, the ensemble recovers by itself with all acknowledged writes, or reports what the user
+ * must do.
  */
 @Isolated("breaks parts of the cluster")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DataLossIT {
-    private static final String OUR_CLUSTER = "breaks parts of the cluster itself, so it needs ENSEMBLED_TEST_CLUSTER";
+    private static final String NEEDS_TEST_CLUSTER =
+            "breaks parts of the cluster itself, so it needs ENSEMBLED_TEST_CLUSTER";
 
     @RegisterExtension
     static final Stage STAGE = new Stage("loss");
@@ -63,20 +64,21 @@ class DataLossIT {
     @Tag("long")
     @Order(1)
     void ensembleRecoversFromTheLossOfAMajorityOfItsPods() {
-        losesPods("A majority of pods deleted at once", List.of(ensemble.pod(0), ensemble.pod(2)));
+        assertRecoversFromPodLoss("A majority of pods deleted at once", List.of(ensemble.pod(0), ensemble.pod(2)));
     }
 
     @Test
     @Order(2)
     @Tag("long")
     void ensembleRecoversFromTheLossOfAllItsPods() {
-        losesPods("All pods deleted at once", List.copyOf(ensemble.pods().uids().keySet()));
+        assertRecoversFromPodLoss(
+                "All pods deleted at once", List.copyOf(ensemble.pods().uids().keySet()));
     }
 
     @Test
     @Tag("long")
     @Order(3)
-    @EnabledIfEnvironmentVariable(named = "ENSEMBLED_TEST_CLUSTER", matches = ".+", disabledReason = OUR_CLUSTER)
+    @EnabledIfEnvironmentVariable(named = "ENSEMBLED_TEST_CLUSTER", matches = ".+", disabledReason = NEEDS_TEST_CLUSTER)
     void ensembleRecoversAfterEveryNodeLostItsPower() {
         ClusterFaults faults = new ClusterFaults();
         Map<String, String> uids = ensemble.pods().uids();
@@ -106,13 +108,13 @@ class DataLossIT {
         }
     }
 
-    private static void losesPods(String title, List<String> victims) {
+    private static void assertRecoversFromPodLoss(String title, List<String> victims) {
         try (RollUnderLoad load = new RollUnderLoad(ensemble.pods(), ensemble.clientAddress())) {
             // When the pods are deleted
             load.begin();
             Instant start = Instant.now();
             STAGE.deleteAtOnce(victims);
-            awaitNewOnes(start, victims.size());
+            awaitTakedowns(start, victims.size());
             STAGE.awaitSettled(ensemble, commit());
             // Then no other pod was taken down, and every acknowledged write is on each server
             RollFigures figures = load.end();
@@ -122,7 +124,7 @@ class DataLossIT {
         }
     }
 
-    private static void awaitNewOnes(Instant start, int number) {
+    private static void awaitTakedowns(Instant start, int number) {
         await("pods have left")
                 .atMost(Duration.ofMinutes(1))
                 .until(() -> ensemble.pods().since(start).takedowns().size() >= number);
@@ -139,29 +141,31 @@ class DataLossIT {
 
     @Test
     @Order(4)
-    void aMemberWhoseClaimIsGoneIsRemovedAndJoinsAgainAsNew() {
+    void memberWhosePvcIsDeletedIsRemovedAndRejoins() {
         String victim = ensemble.followers().get(0);
         String claim = volumes.uids().get(volumes.claim(victim));
-        losesItsDisk("Claim and pod of a member deleted", victim, () -> volumes.delete(volumes.claim(victim)));
+        assertRejoinsAfterDiskLoss(
+                "Claim and pod of a member deleted", victim, () -> volumes.delete(volumes.claim(victim)));
         assertThat(volumes.uids().get(volumes.claim(victim))).isNotNull().isNotEqualTo(claim);
     }
 
     @Test
     @Order(5)
     @Tag("long")
-    @EnabledIfEnvironmentVariable(named = "ENSEMBLED_TEST_CLUSTER", matches = ".+", disabledReason = OUR_CLUSTER)
-    void aMemberWhoseDiskIsBlankIsRemovedAndJoinsAgainAsNew() {
+    @EnabledIfEnvironmentVariable(named = "ENSEMBLED_TEST_CLUSTER", matches = ".+", disabledReason = NEEDS_TEST_CLUSTER)
+    void memberWithABlankDiskIsRemovedAndRejoins() {
         String victim = ensemble.followers().get(0);
-        losesItsDisk("Volume of a member emptied", victim, () -> volumes.wipe(volumes.claim(victim)));
+        assertRejoinsAfterDiskLoss("Volume of a member emptied", victim, () -> volumes.wipe(volumes.claim(victim)));
     }
 
     @Test
     @Order(6)
     @Tag("long")
-    @EnabledIfEnvironmentVariable(named = "ENSEMBLED_TEST_CLUSTER", matches = ".+", disabledReason = OUR_CLUSTER)
-    void aMemberWhoseLogIsCorruptIsRemovedAndJoinsAgainAsNew() {
+    @EnabledIfEnvironmentVariable(named = "ENSEMBLED_TEST_CLUSTER", matches = ".+", disabledReason = NEEDS_TEST_CLUSTER)
+    void memberWithACorruptLogIsRemovedAndRejoins() {
         String victim = ensemble.followers().get(0);
-        losesItsDisk("Log of a member corrupted", victim, () -> volumes.corruptNewestLog(volumes.claim(victim)));
+        assertRejoinsAfterDiskLoss(
+                "Log of a member corrupted", victim, () -> volumes.corruptNewestLog(volumes.claim(victim)));
     }
 
     @ParameterizedTest(name = "spec refused: {0}")
@@ -182,18 +186,18 @@ class DataLossIT {
                     .atMost(Duration.ofSeconds(10))
                     .until(() -> !memberships.timeline().reports().isEmpty());
             memberships.begin();
-            // Given a member that was removed from the membership, since it lost its disk
+            // Given a member that was removed from the membership because it lost its disk
             volumes.delete(volumes.claim(victim));
             STAGE.deleteAtOnce(List.of(victim));
             await(victim + " was removed")
                     .atMost(Duration.ofMinutes(2))
                     .until(() -> memberships.timeline().members().contains(2));
-            // When the node of another one is drained, and the eviction is tried so often that no moment is missed
+            // When a drain retries the eviction of a second member so often that it misses no opportunity
             await("the eviction")
                     .atMost(Duration.ofMinutes(2))
                     .pollInterval(Duration.ofMillis(100))
-                    .until(() -> isEvicted(next));
-            // Then the first one votes again: without the second one, the others are a quorum
+                    .until(() -> tryEvict(next));
+            // Then the first member is a voter again by the time the eviction succeeds, so the quorum survives
             await("three voters")
                     .atMost(Duration.ofSeconds(2))
                     .until(() -> memberships.timeline().last().size() == 3);
@@ -201,7 +205,7 @@ class DataLossIT {
         STAGE.awaitSettled(ensemble, refused ? STAGE.push(slow) : commit());
     }
 
-    private static boolean isEvicted(String pod) {
+    private static boolean tryEvict(String pod) {
         try {
             return STAGE.client()
                     .pods()
@@ -213,7 +217,7 @@ class DataLossIT {
         }
     }
 
-    private static void losesItsDisk(String title, String victim, Runnable fault) {
+    private static void assertRejoinsAfterDiskLoss(String title, String victim, Runnable fault) {
         Map<String, String> uids = ensemble.pods().uids();
         uids.remove(victim);
         int member = Integer.parseInt(victim.substring("hbase-".length())) + 1;
@@ -241,7 +245,7 @@ class DataLossIT {
             assertThat(timeline.changes())
                     .allSatisfy(changed -> assertThat(changed).containsExactly(member));
             assertThat(timeline.last().values()).containsOnly("participant");
-            // And no other pod was taken down, and every acknowledged write is on each server, this one included
+            // And no other pod was taken down, and every server, including this one, has every acknowledged write
             RollFigures figures = load.end();
             assertThat(ensemble.pods().uids()).containsAllEntriesOf(uids);
             assertThat(figures.pods().everDown()).containsExactly(victim);
@@ -291,14 +295,14 @@ class DataLossIT {
 
     @Test
     @Order(9)
-    @EnabledIfEnvironmentVariable(named = "ENSEMBLED_TEST_CLUSTER", matches = ".+", disabledReason = OUR_CLUSTER)
+    @EnabledIfEnvironmentVariable(named = "ENSEMBLED_TEST_CLUSTER", matches = ".+", disabledReason = NEEDS_TEST_CLUSTER)
     void ensembleStallsWithoutAMajorityOfItsDisks() {
         Ensemble solo = STAGE.create(STAGE.file("solo", 1));
         VolumeClaims disks = new VolumeClaims(STAGE.client(), STAGE.namespace(), "solo");
         // When the only disk is empty, and its server restarts
         disks.wipe(disks.claim(0));
         STAGE.deleteAtOnce(List.of(solo.pod(0)));
-        // Then the ensemble reports what happened and what a person must do
+        // Then the ensemble reports what happened and what the user must do
         assertThat(STAGE.awaitStalled(solo, "DataLost")).contains("member 1", "blank", "backup");
         // And nothing is touched: no pod is replaced, and no server starts with an empty database
         STAGE.nothingRestartsFor(Duration.ofSeconds(12), solo);

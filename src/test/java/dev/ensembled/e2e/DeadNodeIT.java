@@ -24,7 +24,7 @@ import org.junit.jupiter.api.parallel.Isolated;
         matches = ".+",
         disabledReason = "breaks parts of the cluster itself, so it needs ENSEMBLED_TEST_CLUSTER")
 class DeadNodeIT {
-    private static final Duration LONG_ENOUGH = Duration.ofMinutes(4);
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
     @RegisterExtension
     static final Stage STAGE = new Stage("dead-node", "read-nodes");
@@ -41,7 +41,7 @@ class DeadNodeIT {
 
         try (Ledger ledger = Ledger.open(ensemble.clientAddress())) {
             faults.stopNode(lost.node());
-            await("the status gives the advice").atMost(LONG_ENOUGH).untilAsserted(() -> assertThat(
+            await("the status gives the advice").atMost(TIMEOUT).untilAsserted(() -> assertThat(
                             ensemble.status("rollout", "reason"))
                     .contains("out-of-service"));
 
@@ -49,7 +49,7 @@ class DeadNodeIT {
                             "taint", "node", lost.node(), "node.kubernetes.io/out-of-service=nodeshutdown:NoExecute")
                     .run();
             await("the pod is released")
-                    .atMost(LONG_ENOUGH)
+                    .atMost(TIMEOUT)
                     .until(() -> ensemble.pods().uids().get(lost.pod()), uid -> uid != null && !uid.equals(lost.uid()));
             TestCluster.kubectl("delete", "node", lost.node()).run();
             TestCluster.kubectl("-n", STAGE.namespace(), "delete", "pvc", "data-" + lost.pod(), "--wait=false")
@@ -58,7 +58,7 @@ class DeadNodeIT {
                     .run();
 
             await("three voters serve")
-                    .atMost(LONG_ENOUGH)
+                    .atMost(TIMEOUT)
                     .until(() -> ensemble.servesAtNewestRevision()
                             && ensemble.condition("Ready").equals("True"));
             ledger.stop();

@@ -39,8 +39,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * The chart as Argo CD installs it, into namespaces that deny all traffic, with NetworkPolicies enforced: a webhook, TLS, metrics, a backup
- * and a move to a mirror need no policy beyond the one in the manual.
+ * Installs the chart as Argo CD does, into namespaces that deny all traffic, with NetworkPolicies enforced. Webhooks,
+ * TLS, metrics, backups and a switch to a registry mirror must work with only the policy from the manual.
  */
 @Tag("long")
 @Isolated("enforces the NetworkPolicies of all namespaces")
@@ -51,12 +51,12 @@ import org.junit.jupiter.api.parallel.Isolated;
 class DefaultDenyIT {
     private static final String HOME = "e2e-deny-" + Long.toString(System.currentTimeMillis() / 1000, 36);
     private static final String SERVERS = HOME + "-zk";
-    /** Its one pod stands for Prometheus, an ingress controller and a client. */
+    /** The namespace of a single pod that stands in for Prometheus, an ingress controller and a client. */
     private static final String PEER = HOME + "-peer";
 
     private static final String WEBHOOK_SECRET = "0123456789abcdef";
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
-    /** Another name for the image that the nodes have. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    /** An alternative name for an image that the nodes already have. */
     private static final String MIRROR = "library/zookeeper";
 
     private static final EnsembleFile FILE = EnsembleFile.of(SERVERS, "kafka", 3)
@@ -90,7 +90,7 @@ class DefaultDenyIT {
     }
 
     @Test
-    void everythingWorksAndOnlyForThoseWhoAreAllowed() throws Exception {
+    void everythingWorksAndOnlyAllowedNamespacesHaveAccess() throws Exception {
         GitRepo repository = new GitRepo(directory.resolve("git"));
         String empty = repository.write("README.md", "").push("Begin");
         try (GitServer git = new GitServer(repository);
@@ -99,8 +99,8 @@ class DefaultDenyIT {
             prepare(git, bucket);
             cluster.enforcePolicies();
 
-            // When the chart is applied without its Lease, then a replica leads, and the existing namespace still takes
-            // any pod
+            // When the chart is applied without its Lease, then a replica becomes active, and the existing namespace
+            // still admits any pod
             install();
             until("the first fetch", () -> kubectl("get", "configmaps", "-n", HOME, "-o", "yaml")
                     .contains(empty));
@@ -113,16 +113,16 @@ class DefaultDenyIT {
                     "wget -qO- --header 'X-Gitlab-Token: " + WEBHOOK_SECRET + "' --header 'X-Gitlab-Event: Push Hook'"
                             + " --header 'Content-Type: application/json' --post-data '{\"ref\":\"refs/heads/main\"}'"
                             + " http://ensembled-webhooks." + HOME + ":8081/hooks/default";
-            succeedsOnlyWith("ensembled.dev/webhooks", webhook);
+            assertSucceedsOnlyWith("ensembled.dev/webhooks", webhook);
             until("the ensemble is ready", () -> ensemble.condition("Ready").equals("True"));
 
             // Then metrics and the TLS port are open to the labeled namespace only
             String server = ensemble.pods().addresses().get(ensemble.pod(0));
-            succeedsOnlyWith(
+            assertSucceedsOnlyWith(
                     "ensembled.dev/metrics",
                     "wget -qO- http://ensembled." + HOME + ":8080/metrics | grep ^ensembled_leader",
                     "wget -qO- http://" + server + ":7000/metrics | grep ^znode_count");
-            succeedsOnlyWith("clients", "nc kafka." + SERVERS + " 2281 </dev/null");
+            assertSucceedsOnlyWith("clients", "nc kafka." + SERVERS + " 2281 </dev/null");
 
             backUpAndRestore(ensemble);
             moveToMirror(ensemble);
@@ -151,13 +151,13 @@ class DefaultDenyIT {
         assertThat(restore.out()).as(restore.err()).contains("as in the backup");
     }
 
-    /** Without a push, each server is restarted with the mirror's image; a plan of the same file then has no change. */
+    /** Each server restarts with the mirror's image without a push. A plan of the same file then shows no change. */
     private void moveToMirror(Ensemble ensemble) throws IOException {
         install(
                 "--set=settings.ENSEMBLED_DEFAULT_IMAGE_REPOSITORY=" + MIRROR,
                 "--set=settings.ENSEMBLED_DEFAULT_PULL_SECRET=registry");
 
-        await("all servers have the mirror").atMost(PATIENCE).untilAsserted(() -> {
+        await("all servers have the mirror").atMost(TIMEOUT).untilAsserted(() -> {
             PodSpec pod = ensemble.statefulSet().getSpec().getTemplate().getSpec();
             assertThat(pod.getContainers().get(0).getImage()).isEqualTo(MIRROR + ":" + TestCluster.zooKeeperVersion());
             assertThat(pod.getImagePullSecrets())
@@ -178,7 +178,7 @@ class DefaultDenyIT {
         assertThat(plan.exitCode()).as(plan.document().toPrettyString()).isZero();
     }
 
-    /** Creates what exists before the installation, and the values. */
+    /** Creates the prerequisites of the installation, and the Helm values. */
     private void prepare(GitServer git, MinioServer bucket) throws IOException {
         List.of(HOME, SERVERS, PEER).forEach(name -> kubectl("create", "namespace", name));
         for (String namespace : List.of(HOME, SERVERS)) {
@@ -232,7 +232,7 @@ class DefaultDenyIT {
                                 bucket.endpoint()));
     }
 
-    /** Argo CD renders without access to the cluster, leaves Leases out, and applies on the client side. */
+    /** Installs as Argo CD does: it renders without cluster access, omits Leases, and uses client-side apply. */
     private void install(String... options) throws IOException {
         String rendered = Helm.helm(
                         "template",
@@ -251,12 +251,12 @@ class DefaultDenyIT {
                         .filter(object -> !object.contains("\nkind: Lease\n"))
                         .collect(Collectors.joining("---")));
         TestCluster.kubectl("rollout", "status", "deployment/ensembled", "-n", HOME)
-                .within(PATIENCE)
+                .within(TIMEOUT)
                 .run();
     }
 
-    /** The commands of the peer get no answer until its namespace has the label. */
-    private static void succeedsOnlyWith(String label, String... commands) {
+    /** Asserts that the peer's commands fail until its namespace has the label. */
+    private static void assertSucceedsOnlyWith(String label, String... commands) {
         assertThat(commands).noneMatch(DefaultDenyIT::succeeds);
         kubectl("label", "namespace", PEER, label + "=allowed");
         for (String command : commands) {
@@ -278,7 +278,7 @@ class DefaultDenyIT {
     }
 
     private static void until(String what, Callable<Boolean> condition) {
-        await(what).atMost(PATIENCE).pollInterval(Duration.ofSeconds(1)).until(condition);
+        await(what).atMost(TIMEOUT).pollInterval(Duration.ofSeconds(1)).until(condition);
     }
 
     private void secret(String namespace, String name, Map<String, String> data) {

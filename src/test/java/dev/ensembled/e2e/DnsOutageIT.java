@@ -15,7 +15,7 @@ import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** The DNS of the cluster is down: connected servers keep serving, and one that restarts cannot find its peers. */
+/** While the cluster's DNS is down, connected servers keep serving, but a restarted server cannot find its peers. */
 @Tag("long")
 @Isolated("stops the DNS of the cluster")
 @EnabledIfEnvironmentVariable(

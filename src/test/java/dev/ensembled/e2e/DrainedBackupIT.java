@@ -26,11 +26,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** The manual's drain succeeds on the node of a backup or a restore, and their work is completed. */
+/**
+ * The drain command from the manual succeeds on a node that runs a backup or a restore, and the backup or restore still
+ * completes.
+ */
 @Tag("long")
 @Isolated("drains nodes")
 class DrainedBackupIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(4);
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
     @RegisterExtension
     static final Stage STAGE = new Stage("drained", "e2e/backups");
@@ -41,7 +44,7 @@ class DrainedBackupIT {
                 file("solr").with("config: {digest.enabled: false}").with("backup: {}"));
         Backups backups = new Backups(STAGE, ensemble);
 
-        Pod evicted = awaitPod("solr-backup-", DrainedBackupIT::runs);
+        Pod evicted = awaitPod("solr-backup-", DrainedBackupIT::isRunning);
 
         drain(evicted);
 
@@ -51,17 +54,17 @@ class DrainedBackupIT {
                 .isBeforeOrEqualTo(Instant.parse(evicted.getMetadata().getCreationTimestamp()));
         STAGE.awaitSettled(ensemble, ensemble.status("source", "commit"));
 
-        // When a rollback loses the pod of its own backup, and then one that has mounted a volume
+        // When a rollback loses its backup pod, and then a pod that has mounted a volume
         CompletableFuture<CommandRun> rollback =
                 restore("solr", "--backup=" + backup, "--roll-back=" + STAGE.namespace() + "/solr", "--yes");
-        delete(awaitPod("solr-backup-", DrainedBackupIT::runs));
+        delete(awaitPod("solr-backup-", DrainedBackupIT::isRunning));
         delete(awaitPod("solr-2-fill-", pod -> true));
         // And when a node is drained while the volumes are filled
-        await("the fill").atMost(PATIENCE).until(() -> ensemble.status("rollout", "reason")
+        await("the fill").atMost(TIMEOUT).until(() -> ensemble.status("rollout", "reason")
                 .contains("is being put on the volumes"));
-        drain(awaitPod("solr-2-fill-", DrainedBackupIT::runs));
+        drain(awaitPod("solr-2-fill-", DrainedBackupIT::isRunning));
 
-        requireSuccess(rollback, ensemble);
+        assertSucceeds(rollback, ensemble);
     }
 
     @Test
@@ -74,10 +77,10 @@ class DrainedBackupIT {
         STAGE.awaitStalled(ensemble, "DataLost");
 
         CompletableFuture<CommandRun> recovery = restore("nifi", "--from-member=3");
-        delete(awaitPod("nifi-2-read-", DrainedBackupIT::runs));
-        drain(awaitPod("nifi-2-read-", DrainedBackupIT::runs));
+        delete(awaitPod("nifi-2-read-", DrainedBackupIT::isRunning));
+        drain(awaitPod("nifi-2-read-", DrainedBackupIT::isRunning));
 
-        requireSuccess(recovery, ensemble);
+        assertSucceeds(recovery, ensemble);
     }
 
     private static EnsembleFile file(String name) {
@@ -86,19 +89,19 @@ class DrainedBackupIT {
                 .with("podTemplate: {metadata: {labels: {drained: " + name + "}}}");
     }
 
-    private static void requireSuccess(CompletableFuture<CommandRun> command, Ensemble ensemble) throws Exception {
+    private static void assertSucceeds(CompletableFuture<CommandRun> command, Ensemble ensemble) throws Exception {
         CommandRun run = command.get();
         assertThat(run.code()).as(run.out() + run.err()).isZero();
         STAGE.awaitSettled(ensemble, ensemble.status("source", "commit"));
     }
 
-    private static boolean runs(Pod pod) {
+    private static boolean isRunning(Pod pod) {
         return "Running".equals(pod.getStatus().getPhase());
     }
 
-    private static Pod awaitPod(String prefix, Predicate<Pod> wanted) {
+    private static Pod awaitPod(String prefix, Predicate<Pod> condition) {
         return await("a pod " + prefix)
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(
                         () -> STAGE
                                 .client()
@@ -110,7 +113,7 @@ class DrainedBackupIT {
                                 .stream()
                                 .filter(pod -> pod.getMetadata().getName().startsWith(prefix))
                                 .filter(pod -> pod.getMetadata().getDeletionTimestamp() == null)
-                                .filter(wanted)
+                                .filter(condition)
                                 .findFirst(),
                         Optional::isPresent)
                 .orElseThrow();
@@ -120,7 +123,7 @@ class DrainedBackupIT {
         STAGE.client().resource(pod).delete();
     }
 
-    /** The selector spares the daemon, whose restart would repeat the work too, and the pods of other scenarios. */
+    /** The selector spares the pods of other scenarios, and the daemon, whose restart would also repeat the work. */
     private static void drain(Pod pod) throws IOException {
         String node = pod.getSpec().getNodeName();
         String command = Files.readAllLines(TestCluster.root().resolve("docs/nodes.md")).stream()
@@ -134,7 +137,7 @@ class DrainedBackupIT {
                     .and(
                             "--pod-selector",
                             "drained=" + pod.getMetadata().getLabels().get("drained"))
-                    .within(PATIENCE)
+                    .within(TIMEOUT)
                     .run();
             assertThat(output)
                     .contains("evicting pod " + STAGE.namespace() + "/"

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Scenario 8: manual changes are repaired, and nothing is written when nothing has changed. */
+/** Manual changes are repaired, and nothing is written when nothing has changed. */
 class DriftIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -112,7 +112,7 @@ class DriftIT {
     }
 
     @Test
-    void networkPolicyIsThereForAsLongAsTheSpecAsksForIt() {
+    void networkPolicyExistsAsLongAsTheSpecAsksForIt() {
         Map<String, String> uids = ensemble.pods().uids();
         Resource<NetworkPolicy> policy = STAGE.client()
                 .network()
@@ -120,19 +120,19 @@ class DriftIT {
                 .networkPolicies()
                 .inNamespace(STAGE.namespace())
                 .withName("druid-network");
-        // This machine is a client too, since the test asks the servers whether they serve.
+        // This machine is also a client, because the test queries the servers.
         String peers = "networkPolicy: {clients: [{podSelector: {matchLabels: {app: druid}}}, {ipBlock: {cidr: "
                 + TestCluster.gitHost() + "/32}}]}";
         // When the spec limits who may connect
         STAGE.awaitSettled(ensemble, STAGE.push(file.with(peers)));
-        // Then the policy is there, and comes back when a person deletes it
+        // Then the policy exists, and is re-created when a user deletes it
         policy.delete();
         await("the policy is back").atMost(TIMEOUT).untilAsserted(() -> assertThat(policy.get())
                 .isNotNull()
                 .extracting(found -> found.getSpec().getIngress().get(1).getFrom())
                 .asString()
                 .contains("{app=druid}"));
-        // And it goes with the field, and no server was restarted for it
+        // And the policy is deleted when the field is removed, without any restart
         STAGE.awaitSettled(ensemble, STAGE.push(file));
         await("the policy is gone").atMost(TIMEOUT).until(() -> policy.get() == null);
         assertThat(ensemble.pods().uids()).isEqualTo(uids);
@@ -150,11 +150,11 @@ class DriftIT {
 
     @Test
     @Tag("long")
-    void imageChangeOfAWebhookIsNoEditAndThatOfAPersonIs() throws Exception {
+    void imageChangeIsDriftIfMadeByAUserButNotByAWebhook() throws Exception {
         try (ImageWebhook webhook = new ImageWebhook(STAGE.client(), STAGE.namespace())) {
             // When an ensemble is created where a webhook rewrites images
             Ensemble rewritten = STAGE.create(STAGE.file("pinot", 1));
-            // Then it settles with the rewritten image, and stays so
+            // Then it settles with the rewritten image, and stays settled
             assertThat(image("pinot-0")).isEqualTo("library/zookeeper:" + TestCluster.zooKeeperVersion());
             int rewrites = webhook.rewrites();
             STAGE.nothingRestartsFor(Duration.ofSeconds(8), rewritten);
@@ -163,7 +163,7 @@ class DriftIT {
                     .as("no controller restores it")
                     .isPositive()
                     .isEqualTo(rewrites);
-            // When a person sets the image of the running pod, then the pod is replaced by one with the right image
+            // When a user changes the running pod's image, then the pod is replaced by one with the right image
             String uid = rewritten.pods().uids().get("pinot-0");
             TestCluster.kubectl(
                             "set",
@@ -194,7 +194,7 @@ class DriftIT {
     }
 
     @Test
-    void removedOptOutOfArgoCdAndFluxIsRestored() {
+    void removedArgoCdAndFluxOptOutIsRestored() {
         // Given all objects that Argo CD selects for an application with the name of the ensemble
         assertThat(selected(
                         "statefulsets,services,configmaps,poddisruptionbudgets,secrets,persistentvolumeclaims,pods"))
@@ -209,7 +209,7 @@ class DriftIT {
                                 "\"argocd.argoproj.io/compare-options\":\"IgnoreExtraneous\"",
                                 "\"kustomize.toolkit.fluxcd.io/prune\":\"disabled\"",
                                 "\"kustomize.toolkit.fluxcd.io/reconcile\":\"disabled\""));
-        // When the annotation is removed from a volume, then it is set again
+        // When the annotation is removed from a PVC, then it is restored
         String claims = "kubectl -n " + STAGE.namespace() + " %s pvc data-druid-0 %s";
         TestCluster.shell(claims.formatted("annotate", "argocd.argoproj.io/sync-options-"));
         await("said again").atMost(TIMEOUT).untilAsserted(() -> assertThat(
@@ -239,7 +239,7 @@ class DriftIT {
             spec.put("config", Map.of("maxClientCnxns", "99"));
             return resource;
         });
-        // Then it matches the repository again, and the servers do too in the end
+        // Then the spec matches the repository again, and eventually so do the servers
         await("the spec is back").atMost(TIMEOUT).untilAsserted(() -> assertThat(
                         ensemble.resource().<Object>get("spec", "config", "maxClientCnxns"))
                 .hasToString("61"));
@@ -271,7 +271,7 @@ class DriftIT {
                 .untilAsserted(() -> assertThat(versions()).isEqualTo(versions));
     }
 
-    /** The resourceVersion of each object, without the record of the last commit, which each push changes. */
+    /** The resourceVersion of each object, except for the record of the last commit, which every push changes. */
     private static Map<String, String> versions() {
         Map<String, String> versions = new TreeMap<>();
         String namespace = STAGE.namespace();

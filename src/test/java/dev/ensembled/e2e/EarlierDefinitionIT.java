@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** The daemon is upgraded and the CRD is not, so the API server drops a field of each status. */
+/** The daemon is upgraded but the CRD is not, so the API server prunes a field from every status. */
 @Tag("long")
 @Isolated
 class EarlierDefinitionIT {
@@ -24,7 +24,7 @@ class EarlierDefinitionIT {
     static final Stage STAGE = new Stage("earlier");
 
     @Test
-    void ensembleIsCreatedAndRestartedAndItsStringsArePublished() {
+    void ensembleIsCreatedAndRestartedAndPublishesItsConnectionStrings() {
         rename("connection", "unknown");
         try {
             EnsembleFile file = STAGE.file("search", 1);

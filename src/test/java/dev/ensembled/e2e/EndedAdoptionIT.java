@@ -14,14 +14,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The file of an adopted ensemble is removed again: in the middle of the adoption, or to delete the ensemble. */
+/** The file of an adopted ensemble is removed, either in the middle of the adoption or to delete the ensemble. */
 @Tag("long")
 class EndedAdoptionIT {
     @RegisterExtension
     static final Stage STAGE = new Stage("adopt-end");
 
     @Test
-    void adoptionGoesOnToItsEndIfItsFileIsRemovedMeanwhile() {
+    void adoptionCompletesIfItsFileIsRemovedMeanwhile() {
         try (ExistingEnsemble existing = new ExistingEnsemble(STAGE.client(), STAGE.namespace(), "incubator");
                 RollUnderLoad load = new RollUnderLoad(existing.pods(), existing.address("hbase-zookeeper"))) {
             EnsembleFile file = existing.file(existing.describe().out());
@@ -52,7 +52,7 @@ class EndedAdoptionIT {
 
             STAGE.repository().remove(file.path()).push("Delete the ensemble");
             STAGE.daemon().hint();
-            // A commit without any ensemble deletes none: a person has to delete the resource
+            // A commit that leaves no ensembles deletes nothing, so the user has to delete the resource
             await("the resource is orphaned")
                     .atMost(Duration.ofMinutes(1))
                     .until(() -> ensemble.status("source", "state").equals("Orphaned"));

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The real Flux, configured as docs/platforms.md says. */
+/** Runs the real Flux, configured as in docs/platforms.md. */
 @Tag("long")
 @EnabledIfEnvironmentVariable(named = Peer.SCRIPT, matches = ".+", disabledReason = Peer.MISSING)
 class FluxIT {
@@ -47,7 +47,7 @@ class FluxIT {
     }
 
     @Test
-    void pausesAndApprovalsByThePrintedCommandsLast() throws IOException {
+    void pausesAndApprovalsFromThePrintedCommandsSurviveFlux() throws IOException {
         EnsembleFile file = STAGE.file("kafka-zk", 3).with("rollout: {settle: 2s, approval: Leader}");
         Ensemble ensemble = STAGE.create(file.maxClientConnections(70));
         Map<String, String> pods = ensemble.pods().uids();
@@ -57,7 +57,7 @@ class FluxIT {
         follow("ensembles");
         awaitReady("ensembles", commit, "True");
 
-        // When it is paused as the manual says, then a change waits. The change is the removal of a field that the Git
+        // When the ensemble is paused as the manual says, then a change waits. The change removes a field that the Git
         // source had set.
         TestCluster.shell(Recipe.of("spec.md", "Annotations").commands("paused", STAGE.namespace()));
         commit = FLUX.push(file);
@@ -67,8 +67,7 @@ class FluxIT {
         assertThat(ensemble.status("rollout", "gate")).isEqualTo("paused");
         assertThat(ensemble.pods().uids()).isEqualTo(pods);
 
-        // When it is resumed and approved as the status says, then the rolling restart ends, and Flux keeps the
-        // approval
+        // When the rollout is resumed and approved as the status says, then it completes, and Flux keeps the approval
         TestCluster.shell(paused.substring(paused.indexOf("kubectl")));
         TestCluster.shell(awaitGate(ensemble, "approval").replaceFirst(".*(kubectl .*?approve=[\\w:]+).*", "$1"));
         awaitCleanup(ensemble);
@@ -144,7 +143,7 @@ class FluxIT {
         return ensemble.status("rollout", "reason");
     }
 
-    /** Waits until Flux has removed what a plain kubectl command sets. */
+    /** Waits for a Flux reconciliation, which removes an annotation that plain kubectl has set. */
     private static void awaitCleanup(Ensemble ensemble) {
         TestCluster.kubectl("annotate", "-n", STAGE.namespace(), "zke", ensemble.name(), "example.com/plain=true")
                 .run();

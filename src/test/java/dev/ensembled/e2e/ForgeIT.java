@@ -28,7 +28,7 @@ import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The daemon in the cluster and a real forge (Gitea) behind TLS, with a private repository. */
+/** Runs the daemon in the cluster against a real Gitea behind TLS, with a private repository. */
 @Tag("long")
 @EnabledIfEnvironmentVariable(named = Forge.SCRIPT, matches = ".+")
 class ForgeIT {
@@ -43,7 +43,7 @@ class ForgeIT {
     Path dir;
 
     @Test
-    void reviewedChangeIsPlannedAndThenWaitsForABudgetInPublic() throws Exception {
+    void pullRequestIsPlannedAndItsCommitStatusReportsABlockingPdb() throws Exception {
         TestCertificate certificate = TestCertificate.in(dir.resolve("tls"), ADDRESS);
         EnsembleFile file = STAGE.file("kafka", 3);
         try (Forge forge = Forge.start(dir.resolve("forge"), ADDRESS);
@@ -52,31 +52,32 @@ class ForgeIT {
                 Ensemble ensemble = new Ensemble(STAGE.client(), file)) {
             ReviewedRepository repository = ReviewedRepository.create(forge, "config", dir.resolve("work"));
             forge.makePrivate("config");
-            follow("https://" + ADDRESS + ":" + tls.port() + "/admin/config.git", tls.port(), forge, certificate);
+            configureDaemon(
+                    "https://" + ADDRESS + ":" + tls.port() + "/admin/config.git", tls.port(), forge, certificate);
             String first = repository.push("main", Map.of(file.path(), file.yaml()));
             STAGE.awaitSettled(ensemble, first);
             awaitStatus(repository, first, "ensembled/rollout", "success", "all members healthy");
 
-            // Given a budget of another owner that allows no disruption
+            // Given a third party's PDB that allows no disruption
             Freeze freeze = Freeze.of(STAGE, ensemble);
             EnsembleFile next = file.maxClientConnections(91);
             String head = repository.push("connections", Map.of(next.path(), next.yaml()));
             int number = repository.open("connections");
 
-            // Then the pull request shows the restarts, and the budget that would block them
+            // Then the pull request shows the restarts, and the PDB that would block them
             awaitStatus(repository, head, "ensembled/plan", "success", "Plan: 1 ensemble changed");
             String comment = repository.comments(number).values().iterator().next();
             assertThat(comment).contains(Freeze.NAME).contains("maxClientCnxns");
             List<String> planned = restarts(comment, ensemble);
             assertThat(planned).hasSize(3);
 
-            // When it is merged, the commit says in public that a person must delete one of the two budgets
+            // When it is merged, then the commit status reports that the user must delete one of the two PDBs
             Instant start = Instant.now();
             String merged = repository.merge(number);
             awaitStatus(repository, merged, "ensembled/rollout", "failure", "waits at the gate budget");
             assertThat(ensemble.pods().since(start).takedowns()).isEmpty();
 
-            // And when the budget is lifted, the pods restart as planned
+            // When the PDB is deleted, then the pods restart as planned
             freeze.lift();
             awaitStatus(repository, merged, "ensembled/rollout", "success", "all members healthy");
             assertThat(ensemble.pods().since(start).order()).isEqualTo(planned);
@@ -103,7 +104,7 @@ class ForgeIT {
     }
 
     /** Configures the daemon as docs/pull-requests.md says. */
-    private void follow(String url, int port, Forge forge, TestCertificate certificate) throws Exception {
+    private void configureDaemon(String url, int port, Forge forge, TestCertificate certificate) throws Exception {
         Path token = Files.writeString(dir.resolve("token"), forge.token());
         for (String secret : List.of("ensembled-git", "ensembled-forge")) {
             TestCluster.kubectl("create", "secret", "generic", secret, "--namespace", STAGE.namespace())

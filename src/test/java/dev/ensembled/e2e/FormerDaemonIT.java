@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Today's daemon takes over the ensembles of a former one, as people upgrade it: in parts, and at any moment. */
+/** The current daemon takes over the ensembles of the first release. Users may upgrade piecemeal, and at any moment. */
 @Tag("long")
 @EnabledIf(
         value = "dev.ensembled.e2e.harness.Build#hasFormer",
@@ -26,8 +26,8 @@ class FormerDaemonIT {
     static final Stage STAGE = new Stage("former").former();
 
     @Test
-    void todaysDaemonContinuesTheRollOfTheFormerOne() {
-        // Servers with certificates and users: each version must read the Secrets that the other one has written
+    void currentDaemonContinuesTheOldDaemonsRollout() {
+        // The servers have certificates and users, so each version must read the Secrets that the other has written
         TestAuthority authority = new TestAuthority("servers");
         STAGE.secret("kafka-quorum-tls", authority.issue());
         STAGE.secret("kafka-client-tls", authority.issue());
@@ -37,16 +37,16 @@ class FormerDaemonIT {
                 .with("credentials: {users: true}");
         Ensemble ensemble = STAGE.create(file);
         try (RollUnderLoad load = new RollUnderLoad(ensemble.pods(), ensemble.clientAddress())) {
-            // Given a roll of the former daemon
+            // Given a rolling restart that the old daemon has started
             load.begin();
             Instant pushed = Instant.now();
             String commit = STAGE.push(file.maxClientConnections(71));
             STAGE.awaitTakedown(ensemble, pushed);
-            // When only its image is replaced: rights and configuration are those of before
+            // When only the daemon's image is replaced, while its permissions and configuration stay the same
             Instant upgraded = Instant.now();
             STAGE.daemon().setImage(Build.TODAY.image());
             STAGE.awaitSettled(ensemble, commit);
-            // Then each server was restarted once more, for today's pod template
+            // Then each server was restarted once more, for the current pod template
             assertThat(ensemble.everyServerHas("maxClientCnxns", "71")).isTrue();
             assertThat(ensemble.pods().since(upgraded).order()).hasSize(3).doesNotHaveDuplicates();
             // When the rest is upgraded, and then the file, with a change that needs no restart
@@ -55,9 +55,9 @@ class FormerDaemonIT {
             STAGE.awaitSettled(
                     ensemble,
                     STAGE.push(file.maxClientConnections(71).with("rollout: {settle: 1s, progressDeadline: 30s}")));
-            // Then no server was restarted for that
+            // Then no further server was restarted
             assertThat(ensemble.pods().since(complete).order()).isEmpty();
-            // And each left while the others were up, and has every acknowledged write
+            // And each server was evicted while the others were up, and has every acknowledged write
             RollFigures figures = load.end();
             assertThat(figures.pods().takedowns()).allSatisfy(RollIT::evictedWhileTheOthersWereUp);
             assertThat(figures.missing()).isEmpty();

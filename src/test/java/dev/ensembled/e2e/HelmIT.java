@@ -29,11 +29,11 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The chart from its installation to its removal, with a real Helm. */
+/** Installs, upgrades and uninstalls the chart with the real Helm. */
 class HelmIT {
     private static final String HOME = "e2e-helm-" + Long.toString(System.currentTimeMillis() / 1000, 36);
     private static final String NAMESPACE = HOME + "-zk";
-    private static final String DEFINITION = "zookeeperensembles.ensembled.dev";
+    private static final String CRD = "zookeeperensembles.ensembled.dev";
 
     @RegisterExtension
     static final AfterTestExecutionCallback REPORT = test -> {
@@ -74,7 +74,7 @@ class HelmIT {
             helm(
                     "install",
                     "--create-namespace",
-                    "--take-ownership", // other scenarios apply the definition, too
+                    "--take-ownership", // other scenarios also apply the CRD
                     "--set=repository=" + git.url(),
                     "--set=namespaces={" + NAMESPACE + "}",
                     "--set=image.repository=" + TestCluster.image().substring(0, colon),
@@ -90,11 +90,11 @@ class HelmIT {
                     .containsEntry("pod-security.kubernetes.io/enforce", "restricted");
             Map<String, String> pods = ensemble.pods().uids();
 
-            // When a chart with another definition asks for a second replica
+            // When the release is upgraded to a chart with a different CRD, and to two replicas
             label(directory.resolve("k8s/base/crd.yaml"));
             helm("upgrade", "--reset-then-reuse-values", "--set=replicas=2");
-            // Then the definition is upgraded, and no daemon without the Lease ran beside those that have it
-            assertThat(definitionLabels()).containsEntry("ensembled.dev/test", HOME);
+            // Then the CRD is upgraded, and no daemon without leader election ran alongside the new ones
+            assertThat(crdLabels()).containsEntry("ensembled.dev/test", HOME);
             assertThat(deployment().getStatus().getReadyReplicas()).isEqualTo(2);
             assertThat(deployment().getSpec().getStrategy().getType()).isEqualTo("Recreate");
 
@@ -102,7 +102,7 @@ class HelmIT {
             Helm.helm("uninstall", "ensembled", "--namespace", HOME, "--wait").run();
             // Then the daemon is gone, and the ensemble serves as before
             assertThat(deployment()).isNull();
-            assertThat(definitionLabels()).isNotEmpty();
+            assertThat(crdLabels()).isNotEmpty();
             assertThat(ensemble.resource()).isNotNull();
             assertThat(ensemble.pods().uids()).isEqualTo(pods).hasSize(1);
             assertThat(ensemble.podsThatAre("leading - broadcast")).hasSize(1);
@@ -124,7 +124,7 @@ class HelmIT {
         String home = HOME + "-previous";
         String namespace = home + "-zk";
         try {
-            // Given the previous chart, without its CRD, which other scenarios could not use; no pod is needed
+            // Given the previous chart without its CRD, which would break other scenarios; no pod needs to run
             Helm.helm(
                             "install",
                             "ensembled",
@@ -182,17 +182,17 @@ class HelmIT {
     }
 
     private static void label(Path definition) throws IOException {
-        String name = "  name: \"" + DEFINITION + "\"\n";
+        String name = "  name: \"" + CRD + "\"\n";
         String text = Files.readString(definition);
         assertThat(text).contains(name);
         Files.writeString(definition, text.replace(name, name + "  labels: {ensembled.dev/test: " + HOME + "}\n"));
     }
 
-    private Map<String, String> definitionLabels() {
+    private Map<String, String> crdLabels() {
         return client.apiextensions()
                 .v1()
                 .customResourceDefinitions()
-                .withName(DEFINITION)
+                .withName(CRD)
                 .get()
                 .getMetadata()
                 .getLabels();

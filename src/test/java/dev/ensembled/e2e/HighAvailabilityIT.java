@@ -28,14 +28,14 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Two replicas of the daemon, of which one acts: when another one takes over, the rollout goes on. */
+/** The daemon has two replicas, one of them active. A rollout continues when the standby takes over. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class HighAvailabilityIT {
     @RegisterExtension
     static final Stage STAGE = new Stage("ha", "high-availability");
 
-    private static final String OUR_CLUSTER = "freezes the daemon's process on a node of the test cluster";
-    private static final int MEASURED = 5;
+    private static final String NEEDS_TEST_CLUSTER = "freezes the daemon's process on a node of the test cluster";
+    private static final int SAMPLES = 5;
 
     private static Replicas replicas;
     private static EnsembleFile file;
@@ -50,29 +50,29 @@ class HighAvailabilityIT {
 
     @Test
     @Order(1)
-    void leaderThatIsKilledInTheMiddleOfARollIsReplaced() {
-        duringARoll(81, "leader killed", replicas::kill);
+    void standbyTakesOverWhenTheActiveReplicaIsKilledMidRollout() {
+        assertRolloutSurvives(81, "leader killed", replicas::kill);
     }
 
     @Test
     @Order(2)
     @Tag("long")
-    void rollOfTheDaemonItselfInTheMiddleOfARollChangesNothingForTheEnsemble() {
-        duringARoll(82, "Deployment of the daemon rolled", leader -> replicas.roll());
+    void restartingTheDaemonMidRolloutDoesNotAffectTheEnsemble() {
+        assertRolloutSurvives(82, "Deployment of the daemon rolled", leader -> replicas.roll());
     }
 
-    private static void duringARoll(int connections, String title, Consumer<Leader> fault) {
+    private static void assertRolloutSurvives(int connections, String title, Consumer<Leader> fault) {
         Leader before = replicas.awaitTwo();
         try (RollUnderLoad load = new RollUnderLoad(ensemble.pods(), ensemble.clientAddress())) {
             String zooKeeperLeader = load.leader();
             load.begin();
             Instant start = Instant.now();
-            // Given a roll with one server down
+            // Given a rolling restart with one server down
             String commit = STAGE.push(file.maxClientConnections(connections));
             STAGE.awaitTakedown(ensemble, start);
-            // When the replica that leads goes
+            // When the active replica goes away
             fault.accept(before);
-            // Then another one finishes the roll: each server once, one at a time, the leader last
+            // Then another replica completes the rollout: each server restarts once, one at a time, the leader last
             replicas.awaitOtherThan(before);
             STAGE.awaitSettled(ensemble, commit);
             RollFigures figures = load.end();
@@ -98,13 +98,13 @@ class HighAvailabilityIT {
     @Test
     @Order(3)
     @Tag("long")
-    @EnabledIfEnvironmentVariable(named = "ENSEMBLED_TEST_CLUSTER", matches = ".+", disabledReason = OUR_CLUSTER)
-    void frozenLeaderFindsThatItHasLostAndDoesNothing() {
+    @EnabledIfEnvironmentVariable(named = "ENSEMBLED_TEST_CLUSTER", matches = ".+", disabledReason = NEEDS_TEST_CLUSTER)
+    void frozenReplicaNoticesTheLostLeaseAndDoesNothing() {
         ClusterFaults faults = new ClusterFaults();
         Leader before = replicas.awaitTwo();
         int restarts = replicas.restarts(before);
         Instant start = Instant.now();
-        // Given a roll with one server down, whose daemon is frozen
+        // Given a rolling restart with one server down, and the active replica frozen
         String commit = STAGE.push(file.maxClientConnections(83));
         STAGE.awaitTakedown(ensemble, start);
         faults.pauseDaemon(before.uid());
@@ -115,7 +115,7 @@ class HighAvailabilityIT {
         } finally {
             faults.resumeDaemon(before.uid());
         }
-        // When it wakes up, then it ends, and no server is restarted a second time
+        // When the frozen replica resumes, then it exits, and no server is restarted a second time
         awaitRestart(before, restarts);
         STAGE.nothingRestartsFor(Duration.ofSeconds(5), ensemble);
         assertRolledOnce(ensemble.pods().since(start));
@@ -125,7 +125,7 @@ class HighAvailabilityIT {
     @Test
     @Order(4)
     @Tag("long")
-    @EnabledIfEnvironmentVariable(named = "ENSEMBLED_TEST_CLUSTER", matches = ".+", disabledReason = OUR_CLUSTER)
+    @EnabledIfEnvironmentVariable(named = "ENSEMBLED_TEST_CLUSTER", matches = ".+", disabledReason = NEEDS_TEST_CLUSTER)
     void measuresTakeovers() {
         ClusterFaults faults = new ClusterFaults();
         Report.add(
@@ -141,7 +141,7 @@ class HighAvailabilityIT {
                                 })));
     }
 
-    /** A replica that has lost the lease seems to be ready until its process has ended. */
+    /** A replica that has lost the Lease still appears ready until its process has exited. */
     private static void awaitRestart(Leader lost, int restartsBefore) {
         await("the frozen replica has started again")
                 .atMost(Duration.ofMinutes(2))
@@ -151,7 +151,7 @@ class HighAvailabilityIT {
     /** The times from a fault until another replica holds the Lease. */
     private static String takeovers(Consumer<Leader> fault, Consumer<Leader> repair) {
         List<String> times = new ArrayList<>();
-        for (int i = 0; i < MEASURED; i++) {
+        for (int i = 0; i < SAMPLES; i++) {
             Leader before = replicas.awaitTwo();
             int transitions = replicas.transitions();
             Instant start = Instant.now();

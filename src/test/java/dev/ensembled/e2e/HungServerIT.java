@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A JVM that is stopped with SIGSTOP is named as hung and restarted, and clients lose no write (docs/invariants.md, rule 3). */
+/**
+ * A JVM that is stopped with SIGSTOP is reported as hung and restarted, and clients lose no write (docs/invariants.md,
+ * rule 3).
+ */
 @Tag("long")
 @EnabledIfEnvironmentVariable(
         named = "ENSEMBLED_TEST_CLUSTER",
@@ -73,7 +76,7 @@ class HungServerIT {
             meanwhile.accept(pod);
 
             String reason = STAGE.awaitGate(ensemble, commit, "member-hung");
-            Duration named = Duration.between(start, Instant.now());
+            Duration timeToReport = Duration.between(start, Instant.now());
             assertThat(reason).contains("is hung", "restarts it at").doesNotContain("NetworkPolicy");
             int written = ledger.size();
             await("clients write without it").atMost(TIMEOUT).until(() -> ledger.size() > written);
@@ -87,7 +90,7 @@ class HungServerIT {
             Report.add(
                     "A hung " + role,
                     List.of(
-                            "named after " + named.toSeconds() + " s: " + reason,
+                            "named after " + timeToReport.toSeconds() + " s: " + reason,
                             "Ready after "
                                     + Duration.between(start, Instant.now()).toSeconds() + " s"));
         } finally {

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The manifests in k8s/: the API server accepts them, and the daemon has the rights that it needs and no others. */
+/** The API server accepts the manifests in k8s/, and the daemon has exactly the permissions that it needs. */
 class InstallationIT {
     @RegisterExtension
     static final Stage STAGE = new Stage("install").withoutAccessFromTheNetwork();
@@ -47,7 +47,7 @@ class InstallationIT {
         String answer = TestCluster.kubectl(
                         "apply", "--server-side", "--force-conflicts", "--dry-run=server", "-k", overlay.toString())
                 .run();
-        // Then it is accepted, with rights in all namespaces
+        // Then it is accepted, with permissions in all namespaces
         assertThat(answer)
                 .contains("clusterrole.rbac.authorization.k8s.io/ensembled")
                 .contains("clusterrolebinding.rbac.authorization.k8s.io/ensembled")
@@ -71,8 +71,9 @@ class InstallationIT {
         "patch,  ensembled.dev, zookeeperensembles,     true",
         "get,    '',            events,                 true",
     })
-    void daemonHasExactlyTheRightsItNeedsInItsNamespace(String verb, String group, String resource, boolean may) {
-        assertThat(allowed(STAGE.namespace(), verb, group, resource)).isEqualTo(may);
+    void daemonHasExactlyThePermissionsItNeedsInItsNamespace(
+            String verb, String group, String resource, boolean expected) {
+        assertThat(allowed(STAGE.namespace(), verb, group, resource)).isEqualTo(expected);
     }
 
     @Test
@@ -82,28 +83,28 @@ class InstallationIT {
     }
 
     @Test
-    void recommendedOverlayRunsEnsemblesOfAnyNameAndHasRightsOnItsNamespacesOnly() {
+    void recommendedOverlayRunsEnsemblesOfAnyNameWithPermissionsOnlyInItsNamespaces() {
         String home = STAGE.namespace() + "-home";
         String dedicated = STAGE.namespace() + "-a";
         String shared = STAGE.namespace() + "-b";
         try (NarrowInstallation daemon = new NarrowInstallation(STAGE.client(), home, dedicated, shared, "pinot-zk")) {
-            // When ensembles are applied in both of its namespaces, and one more whose Secret the Role of the shared
-            // one does not list
+            // When an ensemble is applied in each namespace, plus a third whose Secret the shared namespace's Role does
+            // not list
             apply(dedicated, "any-name");
             apply(shared, "pinot-zk");
             apply(shared, "forgotten");
             // Then the first two run with the Roles alone
             awaitReady(dedicated, "any-name");
             awaitReady(shared, "pinot-zk");
-            // And the missing right of the third is reported, with what to do
+            // And the third one's missing permission is reported, with advice
             await("the missing right is named").atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(
                             daemon.health())
                     .contains("forgotten-super", "Add this permission to the daemon's Role"));
-            String held = "--for=jsonpath={.status.rollout.gate}=refused-by-api";
-            TestCluster.kubectl("wait", "-n", shared, "zke/forgotten", held, "--timeout=60s")
+            String blocked = "--for=jsonpath={.status.rollout.gate}=refused-by-api";
+            TestCluster.kubectl("wait", "-n", shared, "zke/forgotten", blocked, "--timeout=60s")
                     .within(Duration.ofMinutes(2))
                     .run();
-            // And the daemon has no other rights
+            // And the daemon has no other permissions
             assertThat(allowed(daemon.user(), shared, "get", "", "secrets", "pinot-zk-super"))
                     .isTrue();
             assertThat(allowed(daemon.user(), shared, "get", "", "secrets", "another"))
@@ -124,7 +125,7 @@ class InstallationIT {
                 assertThat(allowed(daemon.user(), elsewhere, "list", "", "pods", ""))
                         .isFalse();
             }
-            // And a right that is given is used without a restart
+            // And a newly granted permission takes effect without a restart
             String rule = "{\"apiGroups\":[\"\"],\"resources\":[\"secrets\"],\"resourceNames\":[\"forgotten-super\"],"
                     + "\"verbs\":[\"get\",\"patch\"]}";
             TestCluster.kubectl(
@@ -157,7 +158,7 @@ class InstallationIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"/", "/api/ensembles", "/q/health", "/q/health/well"})
-    void otherPodsCannotReadThePageNorTheHealthDetails(String path) {
+    void otherPodsCannotReadTheWebUiOrTheHealthDetails(String path) {
         assertThat(STAGE.daemon().get(path)).contains("kubectl port-forward").doesNotContain("git source");
     }
 
@@ -168,7 +169,7 @@ class InstallationIT {
     }
 
     @Test
-    void portForwardOfThePodReadsEverything() throws Exception {
+    void portForwardGivesFullAccess() throws Exception {
         String pod = STAGE.daemon().pod().orElseThrow().getMetadata().getName();
         try (LocalPortForward forward = STAGE.client()
                 .pods()

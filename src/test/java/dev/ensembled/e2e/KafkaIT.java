@@ -21,7 +21,7 @@ class KafkaIT {
     static final Stage STAGE = new Stage("kafka");
 
     @Test
-    void brokerKeepsItsSessionAndServesWhileTheEnsembleRolls(@TempDir Path directory) {
+    void brokerKeepsItsSessionAndServesDuringARollingRestart(@TempDir Path directory) {
         EnsembleFile file = STAGE.file("metadata", 3);
         Ensemble ensemble = STAGE.createWithMovedLeader(file);
         try (KafkaBroker broker = new KafkaBroker(directory, ensemble.clientAddress())) {
@@ -29,7 +29,7 @@ class KafkaIT {
             broker.createTopic("orders");
             String registration = broker.registration();
             Process producer = broker.produce("orders");
-            // When the ensemble rolls, and topics are created each time that a server is away
+            // When the ensemble restarts, and a topic is created while each server is down
             Instant since = Instant.now();
             String commit = STAGE.push(file.maxClientConnections(71));
             for (int server = 1; server <= 3; server++) {
@@ -37,7 +37,7 @@ class KafkaIT {
                 broker.createTopic("created-while-server-" + server + "-is-away");
             }
             STAGE.awaitSettled(ensemble, commit);
-            // Then the broker has the session of before, and each message that was sent was stored
+            // Then the broker has kept its session, and every message was stored
             assertThat(broker.registration()).isEqualTo(registration);
             List<String> events = broker.stop(producer);
             assertThat(events).noneMatch(event -> event.contains("producer_send_error"));

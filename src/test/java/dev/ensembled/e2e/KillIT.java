@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The daemon is killed after each of its actions, and the roll is the same as without the kills. */
+/** The daemon is killed after each of its actions, and the rolling restart proceeds as it would without the kills. */
 @Tag("long")
 class KillIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(9);
@@ -58,12 +58,12 @@ class KillIT {
     private static int killAtEveryStep(Ensemble ensemble, String commit) {
         Instant deadline = Instant.now().plus(TIMEOUT.multipliedBy(2));
         int kills = 0;
-        String last = boundary(ensemble);
+        String last = stepFingerprint(ensemble);
         while (!isDone(ensemble, commit)) {
             assertThat(Instant.now())
                     .as("killed %d times; status %s", kills, ensemble.wholeStatus())
                     .isBefore(deadline);
-            String now = boundary(ensemble);
+            String now = stepFingerprint(ensemble);
             if (!now.equals(last)) {
                 last = now;
                 kills++;
@@ -81,11 +81,13 @@ class KillIT {
     }
 
     /**
-     * What a step leaves behind: objects that were applied, a pod that leaves or is back, a sanity test that was passed.
-     * The announcements in the status are not included: a daemon that is killed during its call to the Eviction API may
-     * leave the budget used up by a pod that stays, for two minutes, and so again and again.
+     * A fingerprint that changes with each step: objects were applied, a pod is terminating or back, or a sanity test
+     * passed.
+     *
+     * <p>Announcements in the status are left out. A daemon that is killed during its eviction call may leave the PDB
+     * exhausted for two minutes by a pod that stays, and that would repeat forever.
      */
-    private static String boundary(Ensemble ensemble) {
+    private static String stepFingerprint(Ensemble ensemble) {
         return ensemble.statefulSet().getMetadata().getGeneration()
                 + ensemble.status("sanityTested")
                 + ensemble.pods().now().values().stream()

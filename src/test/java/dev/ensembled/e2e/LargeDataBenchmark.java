@@ -25,11 +25,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Measures backups, restarts and restores of incompressible data while clients write (docs/performance.md). Only the heap and initLimit are
- * fitted to the size, as docs/production.md says. It fails if data is lost or the daemon exceeds its memory limit, and sets no goals for times. Its name keeps it out of every suite.
+ * Measures backups, restarts and restores of incompressible data while clients write (docs/performance.md). Only the
+ * heap and initLimit are tuned to the size, as docs/production.md advises. The benchmark fails if data is lost or the
+ * daemon exceeds its memory limit, but sets no time goals. Its name keeps it out of every suite.
  */
 class LargeDataBenchmark {
-    private static final Duration PATIENCE = Duration.ofMinutes(30);
+    private static final Duration TIMEOUT = Duration.ofMinutes(30);
     private static final Duration BETWEEN_WRITES = Duration.ofMillis(100);
 
     @RegisterExtension
@@ -67,7 +68,7 @@ class LargeDataBenchmark {
             EnsembleFile backedUp = file.with("backup: {}");
             time("backup", ledger, () -> {
                 STAGE.push(backedUp);
-                await("a backup").atMost(PATIENCE).until(() -> !backups.times().isEmpty());
+                await("a backup").atMost(TIMEOUT).until(() -> !backups.times().isEmpty());
             });
             time(
                     "rolling restart",
@@ -99,7 +100,7 @@ class LargeDataBenchmark {
                 .run();
         STAGE.deleteAtOnce(List.of(pod));
         await(pod + " is gone")
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> !uid.equals(ensemble.pods().uids().get(pod)));
         STAGE.awaitSettled(ensemble, ensemble.status("source", "commit"));
     }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A server that is still receiving data from the others is late, and has not failed. */
+/** A server that is still receiving data from the others is late, not failed. */
 @EnabledIfEnvironmentVariable(
         named = "ENSEMBLED_TEST_CLUSTER",
         matches = ".+",
@@ -30,8 +30,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class LateMemberIT {
     private static final Duration PROGRESS_DEADLINE = Duration.ofSeconds(15);
     private static final int MEGABYTES = 40;
-    /** What the daemon adds to the progress deadline for this amount of data. */
-    private static final Duration FOR_THE_DATA = Duration.ofSeconds(MEGABYTES / 4);
+    /** The extra time that the daemon adds to the progress deadline for this amount of data. */
+    private static final Duration DATA_ALLOWANCE = Duration.ofSeconds(MEGABYTES / 4);
 
     @RegisterExtension
     static final Stage STAGE = new Stage("late");
@@ -49,8 +49,8 @@ class LateMemberIT {
     }
 
     @Test
-    void lateMemberIsWaitedForWhileItMovesData() {
-        // Given a leader with much data and little network bandwidth
+    void rolloutWaitsForALateMemberWhileItSyncs() {
+        // Given a leader with a lot of data and little bandwidth
         PodEvent leader = ensemble.pods().now().get(ensemble.pod(0));
         Ballast.load(leader.address(), MEGABYTES);
         new ClusterFaults().throttle(leader, 8);
@@ -70,7 +70,7 @@ class LateMemberIT {
                     return ensemble.podsThatAre("observing - broadcast").contains(ensemble.pod(1));
                 });
         Duration took = Duration.between(start, Instant.now());
-        assertThat(took).isGreaterThan(PROGRESS_DEADLINE.plus(FOR_THE_DATA));
+        assertThat(took).isGreaterThan(PROGRESS_DEADLINE.plus(DATA_ALLOWANCE));
         assertThat(reports).anyMatch(reason -> reason.contains("it still moves data"));
         STAGE.awaitSettled(ensemble, commit);
         assertThat(ensemble.pods().since(start).takedowns()).isEmpty();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Today's daemon takes over from the latest release: a rollout in which that one is stuck, and an ensemble that it has stopped. */
+/** The current daemon takes over from the latest release, which has left a stuck rollout and a stopped ensemble. */
 @EnabledIf(
         value = "dev.ensembled.e2e.harness.Build#hasLatest",
         disabledReason = "the latest release is not in target/latest: .ci/former latest builds it from the history")
@@ -25,7 +25,7 @@ class LatestDaemonIT {
     static final Stage STAGE = new Stage("latest").latest();
 
     @Test
-    void stuckRolloutEndsWithOneRestartOfEachVoterAndAStoppedEnsembleStaysStopped() {
+    void stuckRolloutCompletesWithOneRestartOfEachVoterAndAStoppedEnsembleStaysStopped() {
         EnsembleFile nightly = STAGE.file("nightly", 1);
         Ensemble stopped = STAGE.create(nightly);
         STAGE.push(nightly.with("stopped: true"));

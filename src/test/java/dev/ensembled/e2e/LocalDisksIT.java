@@ -35,7 +35,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** One ensemble on local disks loses its nodes in every way of docs/nodes.md, and comes back by the advice in its status with every write. */
+/**
+ * An ensemble on local disks loses nodes in every way that docs/nodes.md describes. Following the advice in its status
+ * recovers it with every write.
+ */
 @Tag("long")
 @Isolated("stops and deletes nodes")
 @EnabledIfEnvironmentVariable(
@@ -44,7 +47,7 @@ import org.junit.jupiter.api.parallel.Isolated;
         disabledReason = "breaks parts of the cluster itself, so it needs ENSEMBLED_TEST_CLUSTER")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class LocalDisksIT {
-    private static final Duration LONG_ENOUGH = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     @RegisterExtension
     static final Stage STAGE = new Stage("local-disks", "e2e/backups", "read-nodes", "replace-volumes");
@@ -53,7 +56,7 @@ class LocalDisksIT {
     private static Ensemble ensemble;
     private static VolumeClaims volumes;
     private static Ledger ledger;
-    /** The nodes without the daemon, whose backups are on a local disk too. */
+    /** The nodes that do not run the daemon, whose backups are also on a local disk. */
     private static List<String> nodes;
 
     @BeforeAll
@@ -90,12 +93,11 @@ class LocalDisksIT {
                 .contains("tied to nodes (node-1, node-2, node-3)", "autoscaler");
 
         STAGE.push(stopped);
-        await("stopped").atMost(LONG_ENOUGH).until(() -> ensemble.reason("Ready")
-                .equals("Stopped"));
+        await("stopped").atMost(TIMEOUT).until(() -> ensemble.reason("Ready").equals("Stopped"));
         assertThat(backups.times()).last().isNotEqualTo(scheduled);
 
         STAGE.awaitSettled(ensemble, STAGE.push(file));
-        requireEveryWrite();
+        assertNoWriteIsLost();
     }
 
     @Test
@@ -123,7 +125,7 @@ class LocalDisksIT {
             TestCluster.kubectl("uncordon", node).run();
         }
         TestCluster.shell(await("the command that moves a volume")
-                .atMost(LONG_ENOUGH)
+                .atMost(TIMEOUT)
                 .until(() -> new Advice(ensemble.message("FaultTolerant")).newVolumes(), Optional::isPresent)
                 .orElseThrow());
 
@@ -156,10 +158,13 @@ class LocalDisksIT {
         });
 
         spreadAfterARestore();
-        requireRetained(lost);
+        assertRetained(lost);
     }
 
-    /** As a user does who may only annotate the ensemble, and asks an administrator to run the command in its status. */
+    /**
+     * Acts as a user who may only annotate the ensemble, and who asks an administrator to run the command in its
+     * status.
+     */
     @Test
     @Order(5)
     void survivorIsRecoveredAfterTwoNodesAreGone() {
@@ -174,7 +179,7 @@ class LocalDisksIT {
                     .replaceFirst(".* ", "");
             annotate("restore=member-" + survivor);
             await("the command for new PVCs")
-                    .atMost(LONG_ENOUGH)
+                    .atMost(TIMEOUT)
                     .until(() -> Advice.of(ensemble).newVolumes().isPresent());
             TestCluster.shell(Advice.of(ensemble).newVolumes().orElseThrow());
             awaitPlacement("SingleNode");
@@ -182,7 +187,7 @@ class LocalDisksIT {
 
         spreadAfterARestore();
 
-        requireRetained(lost);
+        assertRetained(lost);
     }
 
     @Test
@@ -198,7 +203,7 @@ class LocalDisksIT {
                 .value();
         annotate("restore=" + request);
         await("the servers stop")
-                .atMost(LONG_ENOUGH)
+                .atMost(TIMEOUT)
                 .until(() -> ensemble.statefulSet().getStatus().getReplicas() == 0);
 
         without(List.of(nodes.get(0)), () -> {
@@ -207,7 +212,7 @@ class LocalDisksIT {
             awaitPlacement("SharedNode");
         });
 
-        requireRetained(lost);
+        assertRetained(lost);
     }
 
     private static void annotate(String request) {
@@ -216,11 +221,14 @@ class LocalDisksIT {
                 .run();
     }
 
-    /** A leader is never moved. If a member on a new volume leads, the condition advises the user to move the survivor instead. */
+    /**
+     * The leader is never moved. If a member on a new volume is the leader, the condition advises the user to move the
+     * survivor instead.
+     */
     private static void spreadAfterARestore() {
         Set<String> followed = new HashSet<>();
         await("the voters are spread")
-                .atMost(LONG_ENOUGH)
+                .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(500))
                 .until(() -> {
                     new Advice(ensemble.message("FaultTolerant"))
@@ -236,7 +244,10 @@ class LocalDisksIT {
         return new Advice(STAGE.awaitStalled(ensemble, "DataLost"));
     }
 
-    /** The machines return with their disks afterwards, and register as new nodes. */
+    /**
+     * Runs an action while these nodes are deleted. Afterwards the machines return with their disks, and register as
+     * new nodes.
+     */
     private static void without(List<String> gone, Runnable meanwhile) {
         ClusterFaults faults = new ClusterFaults();
 
@@ -269,22 +280,22 @@ class LocalDisksIT {
     }
 
     private static void awaitPlacement(String reason) {
-        await().atMost(LONG_ENOUGH).pollInterval(Duration.ofMillis(500)).untilAsserted(() -> assertThat(
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(500)).untilAsserted(() -> assertThat(
                         ensemble.reason("FaultTolerant").equals(reason)
                                 && ensemble.condition("Ready").equals("True")
                                 && ensemble.servesAtNewestRevision())
                 .as(ensemble::wholeStatus)
                 .isTrue());
-        requireEveryWrite();
+        assertNoWriteIsLost();
     }
 
-    private static void requireEveryWrite() {
+    private static void assertNoWriteIsLost() {
         assertThat(ledger.size()).isPositive();
         assertThat(ensemble.pods().addresses()).hasSize(3);
         assertThat(ledger.missingFrom(ensemble.pods().addresses().values())).isEmpty();
     }
 
-    private static void requireRetained(List<String> lost) {
+    private static void assertRetained(List<String> lost) {
         for (String name : lost) {
             assertThat(STAGE.client()
                             .persistentVolumes()

@@ -24,10 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Decisions of people: when servers may be restarted, which step needs an approval, and which loss is accepted. */
+/** Tests the user's controls: maintenance windows, approvals, pauses, and accepting a data loss. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ManualApprovalIT {
-    private static final Duration A_WHILE = Duration.ofSeconds(4);
+    private static final Duration QUIET_PERIOD = Duration.ofSeconds(4);
     private static final String ROLLOUT = "rollout: {settle: 1s, progressDeadline: 60s%s}";
     private static final Pattern COMMAND =
             Pattern.compile("kubectl -n \\S+ annotate .* ensembled\\.dev/[a-z-]+=(\\d+:)?(\\$\\([^)]*\\)|\\S+)");
@@ -47,7 +47,7 @@ class ManualApprovalIT {
     @Test
     @Order(1)
     @Tag("long")
-    void rolloutWaitsOutsideOfEveryWindowUntilAPersonAsks() {
+    void rolloutWaitsOutsideMaintenanceWindowsUntilTheUserOverrides() {
         EnsembleFile closed = file.with(ROLLOUT.formatted(", windows: [{cron: " + inHalfAYear() + ", duration: 1h}]"));
         // Given a change that is pushed outside all maintenance windows
         Instant start = Instant.now();
@@ -57,16 +57,16 @@ class ManualApprovalIT {
         assertThat(reason)
                 .contains("the next window opens at "
                         + LocalDate.now(ZoneOffset.UTC).plusMonths(6).getYear());
-        STAGE.nothingRestartsFor(A_WHILE, ensemble);
+        STAGE.nothingRestartsFor(QUIET_PERIOD, ensemble);
         assertThat(ensemble.pods().since(start).takedowns()).isEmpty();
-        // When a person runs the command that the status gives, then that change is rolled out completely
-        asTheStatusTells(reason);
+        // When the user runs the command from the status, then that change is rolled out completely
+        runSuggestedCommand(reason);
         STAGE.awaitSettled(ensemble, commit);
         assertThat(ensemble.pods().since(start).order()).hasSize(3).doesNotHaveDuplicates();
         // But the next change waits again, and so does a change of the membership
         EnsembleFile larger = closed.maxClientConnections(71).observers(1);
         assertThat(STAGE.awaitGate(ensemble, STAGE.push(larger), "window")).contains("opens at");
-        STAGE.nothingRestartsFor(A_WHILE, ensemble);
+        STAGE.nothingRestartsFor(QUIET_PERIOD, ensemble);
         assertThat(ensemble.podsThatAre("observing - broadcast")).isEmpty();
         // When a window opens, then both are rolled out
         EnsembleFile open = file.with(ROLLOUT.formatted(", windows: [{cron: '* * * * *', duration: 1h}]"));
@@ -78,7 +78,7 @@ class ManualApprovalIT {
         return "'0 0 1 " + LocalDate.now(ZoneOffset.UTC).plusMonths(6).getMonthValue() + " *'";
     }
 
-    private static void asTheStatusTells(String reason) {
+    private static void runSuggestedCommand(String reason) {
         String command = COMMAND.matcher(reason)
                 .results()
                 .findFirst()
@@ -97,13 +97,13 @@ class ManualApprovalIT {
                 STAGE.push(file.with(ROLLOUT.formatted(", approval: Leader")).maxClientConnections(73));
         // Then the other members are restarted, and the leader is not
         String reason = STAGE.awaitGate(ensemble, commit, "approval");
-        STAGE.nothingRestartsFor(A_WHILE, ensemble);
+        STAGE.nothingRestartsFor(QUIET_PERIOD, ensemble);
         assertThat(ensemble.pods().since(start).order())
                 .hasSize(2)
                 .doesNotHaveDuplicates()
                 .doesNotContain(leader);
-        // When a person approves it with the command that the status gives, then the leader is restarted
-        asTheStatusTells(reason);
+        // When the user approves with the command from the status, then the leader is restarted
+        runSuggestedCommand(reason);
         STAGE.awaitSettled(ensemble, commit);
         assertThat(ensemble.pods().since(start).order()).hasSize(3).last().isEqualTo(leader);
         assertThat(ensemble.everyServerHas("maxClientCnxns", "73")).isTrue();
@@ -117,16 +117,16 @@ class ManualApprovalIT {
         String paused = STAGE.push(file.with(ROLLOUT.formatted(", paused: true, handOffLeader: true"))
                 .maxClientConnections(74));
         assertThat(STAGE.awaitGate(ensemble, paused, "paused")).contains("3 members");
-        STAGE.nothingRestartsFor(A_WHILE, ensemble);
+        STAGE.nothingRestartsFor(QUIET_PERIOD, ensemble);
         try (RollUnderLoad load = new RollUnderLoad(ensemble.pods(), ensemble.clientAddress())) {
             String leader = load.leader();
-            // When the pause ends
+            // When the rollout is resumed
             load.begin();
             STAGE.awaitSettled(
                     ensemble,
                     STAGE.push(file.with(ROLLOUT.formatted(", handOffLeader: true"))
                             .maxClientConnections(74)));
-            // Then the leader is restarted last, after another server leads, and that server keeps leading
+            // Then the leader is restarted last, after leadership has moved to another server, which keeps it
             RollFigures figures = load.end();
             assertThat(figures.pods().order())
                     .hasSize(3)
@@ -135,7 +135,7 @@ class ManualApprovalIT {
                     .isEqualTo(leader);
             assertThat(figures.leaders().leaderChanges()).isEqualTo(1);
             assertThat(figures.missing()).isEmpty();
-            // And the former leader votes as before
+            // And the previous leader is a voter again
             assertThat(ensemble.followers()).hasSize(2).contains(leader);
             List<String> lines = new ArrayList<>(RollFigures.HEADER);
             lines.add(figures.row("with handOffLeader"));
@@ -146,7 +146,7 @@ class ManualApprovalIT {
     @Test
     @Order(4)
     @Tag("long")
-    void memberWithALowerZxidHoldsTheRolloutUntilAcceptance() {
+    void memberWithALowerZxidBlocksTheRolloutUntilTheLossIsAccepted() {
         // Given a recorded zxid above that of every server, as after the restore of an old backup
         TestCluster.kubectl(
                         "--namespace",
@@ -168,10 +168,10 @@ class ManualApprovalIT {
         String reason = STAGE.awaitGate(ensemble, commit, "data-behind");
         assertThat(ensemble.condition("Stalled")).isEqualTo("True");
         assertThat(reason).contains("member 2");
-        STAGE.nothingRestartsFor(A_WHILE, ensemble);
+        STAGE.nothingRestartsFor(QUIET_PERIOD, ensemble);
         assertThat(ensemble.pods().since(start).takedowns()).isEmpty();
-        // When a person accepts it with the command that the status gives, then the roll continues
-        asTheStatusTells(reason);
+        // When the user accepts the loss with the command from the status, then the rollout continues
+        runSuggestedCommand(reason);
         STAGE.awaitSettled(ensemble, commit);
         assertThat(ensemble.pods().since(start).order()).hasSize(3).doesNotHaveDuplicates();
     }

@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Namespaces with ensembles whose policy is {@code Delete} come and go under a daemon that the chart has installed. */
+/**
+ * Deletes and re-creates namespaces whose ensembles have the deletion policy {@code Delete}, under a daemon that the
+ * chart has installed.
+ */
 @Tag("long")
 class NamespaceDeletionIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -48,9 +51,9 @@ class NamespaceDeletionIT {
         }
     };
 
-    /** Other scenarios share the CRD and the ClusterRoles, so no release of this class owns them. */
+    /** Other scenarios share the CRD and the ClusterRoles, so this class's Helm releases must not own them. */
     @BeforeAll
-    static void define() {
+    static void applyClusterScopedObjects() {
         for (String file : List.of("k8s/base/crd.yaml", "k8s/rights/finalizer-role/cluster-role.yaml")) {
             kubectl("apply --server-side --force-conflicts -f "
                     + TestCluster.root().resolve(file));
@@ -85,7 +88,7 @@ class NamespaceDeletionIT {
             awaitReady(preview, "pushed");
             String daemon = daemon().getMetadata().getUid();
 
-            // When the namespace is deleted, and the Role goes first
+            // When the namespace is deleted, and its Role is deleted first
             kubectl("delete role,rolebinding -l app.kubernetes.io/name=ensembled --wait=false -n " + preview);
             kubectl("delete namespace " + preview + " --wait=false");
 
@@ -96,7 +99,7 @@ class NamespaceDeletionIT {
             assertThat(get("/q/health/well")).doesNotContain(preview + "/applied");
             assertProbesPass();
 
-            // And it works in its other namespace, and stays quiet about the deleted one
+            // And the daemon keeps working in its other namespace, and logs little about the deleted one
             long lines = linesAbout(preview);
             apply(file(other, "applied"));
             awaitReady(other, "applied");
@@ -114,8 +117,8 @@ class NamespaceDeletionIT {
             await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(get("/q/health/well")).doesNotContain("DOWN"));
 
-            // When the last resource with the finalizer is deleted, then its objects go, and nothing holds the
-            // RoleBinding
+            // When the last resource with the finalizer is deleted, then its objects are deleted, and the RoleBinding
+            // loses its finalizer
             kubectl("delete zke applied -n " + other);
             assertThat(kubectl("get statefulset -o name -n " + other)).isBlank();
             awaitBinding(other, false);
@@ -132,7 +135,8 @@ class NamespaceDeletionIT {
         scale(1);
         awaitBinding(preview, true);
 
-        // When the namespace is deleted while the daemon is down, then the next daemon finishes that, and is ready
+        // When the namespace is deleted while the daemon is down, then the next daemon completes the deletion, and is
+        // ready
         scale(0);
         deleteAllButFinalized();
         scale(1);
@@ -146,7 +150,7 @@ class NamespaceDeletionIT {
         awaitReady(preview, "applied");
         awaitBinding(preview, true);
 
-        // When the daemon is uninstalled first, then the command of the manual finishes the deletion
+        // When the daemon is uninstalled first, then the command from the manual completes the deletion
         scale(0);
         Helm.helm("uninstall", "ensembled", "--namespace", home).run();
         deleteAllButFinalized();
@@ -223,10 +227,10 @@ class NamespaceDeletionIT {
                 .until(() -> client.namespaces().withName(namespace).get() == null);
     }
 
-    private void awaitBinding(String namespace, boolean held) {
-        await("the RoleBinding " + (held ? "has" : "loses") + " the finalizer")
+    private void awaitBinding(String namespace, boolean expectFinalizer) {
+        await("the RoleBinding " + (expectFinalizer ? "has" : "loses") + " the finalizer")
                 .atMost(TIMEOUT)
-                .until(() -> held
+                .until(() -> expectFinalizer
                         == client.rbac()
                                 .roleBindings()
                                 .inNamespace(namespace)

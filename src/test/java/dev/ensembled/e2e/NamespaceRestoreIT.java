@@ -20,8 +20,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * A backup tool re-creates pods with the start permits that they once had (docs/invariants.md, rule 15). The daemon is stopped meanwhile, so
- * that only the start script can protect the servers.
+ * A backup tool re-creates pods with their old start permits (docs/invariants.md, rule 15). The daemon is stopped
+ * meanwhile, so only the start script can protect the servers.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class NamespaceRestoreIT {
@@ -88,7 +88,7 @@ class NamespaceRestoreIT {
         restoreOnBlankVolumes(NamespaceRestoreIT::loseStatus);
     }
 
-    /** The Git source creates the resource again. */
+    /** Deletes the resource, which the Git source then re-creates without a status. */
     private static void loseStatus() {
         ensemble.resourceHandle().delete();
         await("the resource is gone").atMost(TIMEOUT).until(() -> ensemble.resource() == null);
@@ -124,7 +124,7 @@ class NamespaceRestoreIT {
                     .until(() ->
                             backup.logs().stream().allMatch(log -> log.contains("has no permit to start without")));
         });
-        // And the daemon gives none, and reports the loss
+        // And the daemon grants no permit, and reports the loss
         awaitNoPermits();
         assertThat(STAGE.awaitStalled(ensemble, "DataLost")).contains("blank disk");
         assertThat(backup.logs()).noneMatch(log -> log.contains("has a permit"));

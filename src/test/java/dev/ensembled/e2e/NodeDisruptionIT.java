@@ -30,7 +30,7 @@ import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Disruptions during a roll: a node is drained, the network isolates a server, a node loses power. */
+/** Disruptions during a rolling restart: a node is drained, the network isolates a server, or a node loses power. */
 @Isolated("breaks parts of the cluster")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @EnabledIfEnvironmentVariable(
@@ -54,7 +54,7 @@ class NodeDisruptionIT {
     @Order(1)
     void drainDuringARolloutWaitsForItsTurnAndBothFinish() throws Exception {
         try (RollUnderLoad load = new RollUnderLoad(ensemble.pods(), ensemble.clientAddress())) {
-            // Given a roll with one server down
+            // Given a rolling restart with one server down
             load.begin();
             Instant start = Instant.now();
             String commit = STAGE.push(file.maxClientConnections(41));
@@ -67,7 +67,7 @@ class NodeDisruptionIT {
             String node = ensemble.pods().now().get(other).node();
             Duration drained = drain(node, other);
             STAGE.awaitSettled(ensemble, commit);
-            // Then at most one server was down at any time, and each server runs as wanted
+            // Then at most one server was down at any time, and each server runs the desired configuration
             RollFigures figures = load.end();
             assertThat(figures.pods().takedowns()).allSatisfy(takedown -> {
                 assertThat(takedown.evicted()).isTrue();
@@ -112,7 +112,7 @@ class NodeDisruptionIT {
     void rolloutPausesWhileAServerIsCutOff() {
         ClusterFaults faults = new ClusterFaults();
         try (RollUnderLoad load = new RollUnderLoad(ensemble.pods(), ensemble.clientAddress())) {
-            // Given a roll whose first server is back
+            // Given a rolling restart whose first server is back
             load.begin();
             Instant start = Instant.now();
             String commit = STAGE.push(file.maxClientConnections(42));
@@ -140,7 +140,7 @@ class NodeDisruptionIT {
             } finally {
                 faults.heal();
             }
-            // When the partition is healed, then the roll continues without a person
+            // When the partition is healed, then the rollout continues by itself
             STAGE.awaitSettled(ensemble, commit);
             RollFigures figures = load.end();
             assertThat(figures.pods().order()).hasSize(3).doesNotHaveDuplicates();
@@ -156,7 +156,7 @@ class NodeDisruptionIT {
     @Order(3)
     void revertHealsWhileANodeIsDown() {
         ClusterFaults faults = new ClusterFaults();
-        // Given a roll that is stuck at its first member
+        // Given a rolling restart that is stuck at its first member
         EnsembleFile quick =
                 file.with("rollout: {settle: 1s, progressDeadline: 15s}").maxClientConnections(42);
         STAGE.awaitSettled(ensemble, STAGE.push(quick));

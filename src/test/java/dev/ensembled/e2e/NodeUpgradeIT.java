@@ -27,7 +27,9 @@ import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Every node is upgraded under write load: in place with network volumes, and by a new machine with local ones. */
+/**
+ * Upgrades every node under write load: in place with network volumes, and by replacing the machine with local volumes.
+ */
 @Tag("long")
 @Isolated("drains and deletes nodes")
 @EnabledIfEnvironmentVariable(
@@ -37,12 +39,12 @@ import org.junit.jupiter.api.parallel.Isolated;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class NodeUpgradeIT {
     private static final List<String> NODES = List.of("node-1", "node-2", "node-3");
-    private static final Duration LONG_ENOUGH = Duration.ofMinutes(4);
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
     @RegisterExtension
     static final Stage STAGE = new Stage("nodes", "read-nodes", "replace-volumes");
 
-    /** Runs last: the other scenario would cut the power of these servers. */
+    /** Runs last, because the other scenario would cut the power of these servers. */
     @Test
     @Order(2)
     void votersAreSpreadAgainAfterEachNodeWasDrained() {
@@ -55,14 +57,14 @@ class NodeUpgradeIT {
                 try {
                     drain(node, ensemble);
                     awaitFullStrength(ensemble);
-                    // Three servers on two nodes are at risk, and are left alone while the third one is cordoned
+                    // Three servers on two nodes are at risk, but are left alone while the third node is cordoned
                     awaitTolerance(ensemble, "SharedNode");
                 } finally {
                     TestCluster.kubectl("uncordon", node).run();
                 }
             }
             assertThat(ensemble.events("RestartingMember")).isEmpty();
-            await("the risk is reported").atMost(LONG_ENOUGH).untilAsserted(() -> {
+            await("the risk is reported").atMost(TIMEOUT).untilAsserted(() -> {
                 assertThat(ensemble.message("FaultTolerant")).contains("would cost the quorum", "is being drained");
                 assertThat(ensemble.condition("Ready")).isEqualTo("True");
             });
@@ -89,14 +91,14 @@ class NodeUpgradeIT {
 
     @Test
     @Order(1)
-    void everyNodeWithLocalDisksIsReplacedWithoutAPerson() {
+    void everyNodeWithLocalDisksIsReplacedWithoutManualSteps() {
         ClusterFaults faults = new ClusterFaults();
         Ensemble ensemble = STAGE.create(file("kafka")
                 .with("storage: {size: 1Gi, log: {size: 1Gi}, replacement: Rolling}")
                 .with("placement: {required: true}")
                 .with("rollout: {settle: 2s, progressDeadline: 20s}"));
         VolumeClaims volumes = new VolumeClaims(STAGE.client(), STAGE.namespace(), "kafka");
-        Map<String, String> former = volumes.uids();
+        Map<String, String> previous = volumes.uids();
 
         try (RollUnderLoad load = new RollUnderLoad(ensemble.pods(), ensemble.clientAddress())) {
             load.begin();
@@ -107,15 +109,15 @@ class NodeUpgradeIT {
                     drain(node, ensemble);
                     faults.stopNode(node);
                     TestCluster.kubectl("delete", "node", node).run();
-                    await("the node is missed").atMost(LONG_ENOUGH).until(() -> ensemble.status("rollout", "reason")
+                    await("the node is missed").atMost(TIMEOUT).until(() -> ensemble.status("rollout", "reason")
                             .contains("its volume is on node " + node + ", which no longer exists"));
                     await("another claim")
-                            .atMost(LONG_ENOUGH)
+                            .atMost(TIMEOUT)
                             .until(
                                     () -> volumes.uids().get(claim),
-                                    uid -> uid != null && !uid.equals(former.get(claim)));
+                                    uid -> uid != null && !uid.equals(previous.get(claim)));
                 } finally {
-                    // It registers as a new Node, and no claim leads to its former disks any more
+                    // The machine registers as a new Node, and no PVC refers to its old disks any more
                     faults.startNode(node);
                     TestCluster.kubectl("uncordon", node).run();
                 }
@@ -123,19 +125,19 @@ class NodeUpgradeIT {
             }
             report(load, "Every node with local disks replaced", "three rebuilds");
         }
-        assertThat(volumes.uids().values()).hasSize(3).doesNotContainAnyElementsOf(former.values());
+        assertThat(volumes.uids().values()).hasSize(3).doesNotContainAnyElementsOf(previous.values());
         assertThat(ensemble.condition("FaultTolerant")).isEqualTo("True");
     }
 
-    /** The heap holds the writes of several minutes. */
+    /** The heap is large enough for several minutes of writes. */
     private static EnsembleFile file(String name) {
         return STAGE.file(name, 3).with("jvm: {heap: 256Mi}");
     }
 
-    /** In this order of the nodes, the daemon has to move only once. */
+    /** The nodes, with the daemon's node last, so that the daemon has to move only once. */
     private static List<String> daemonLast() {
-        String its = STAGE.daemon().pod().orElseThrow().getSpec().getNodeName();
-        return NODES.stream().sorted(Comparator.comparing(its::equals)).toList();
+        String daemonNode = STAGE.daemon().pod().orElseThrow().getSpec().getNodeName();
+        return NODES.stream().sorted(Comparator.comparing(daemonNode::equals)).toList();
     }
 
     private static String podOn(String node, Ensemble ensemble) {
@@ -146,7 +148,7 @@ class NodeUpgradeIT {
                 .pod();
     }
 
-    /** Only the servers leave: other pods may belong to other scenarios. */
+    /** Drains only this ensemble's servers, because other pods may belong to other scenarios. */
     private static void drain(String node, Ensemble ensemble) {
         TestCluster.kubectl("drain", node, "--ignore-daemonsets", "--delete-emptydir-data", "--timeout=170s")
                 .and("--pod-selector", "app.kubernetes.io/name=zookeeper,app.kubernetes.io/instance=" + ensemble.name())
@@ -156,14 +158,14 @@ class NodeUpgradeIT {
 
     private static void awaitFullStrength(Ensemble ensemble) {
         await("three voters serve")
-                .atMost(LONG_ENOUGH)
+                .atMost(TIMEOUT)
                 .until(() -> ensemble.servesAtNewestRevision()
                         && ensemble.status("voters").equals("[1, 2, 3]")
                         && ensemble.condition("Ready").equals("True"));
     }
 
     private static void awaitTolerance(Ensemble ensemble, String reason) {
-        await().atMost(LONG_ENOUGH).untilAsserted(() -> assertThat(ensemble.reason("FaultTolerant"))
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(ensemble.reason("FaultTolerant"))
                 .as(ensemble.wholeStatus())
                 .isEqualTo(reason));
     }

@@ -27,15 +27,16 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Scenario 9: what cannot be observed is unknown, and nothing disruptive happens while it is (docs/invariants.md, rule
- * 1).
+ * Whatever cannot be observed is unknown, and nothing disruptive happens while something is unknown
+ * (docs/invariants.md, rule 1).
  */
 @Isolated("breaks parts of the cluster")
 class PartialOutageIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final String OUR_CLUSTER = "breaks parts of the cluster itself, so it needs ENSEMBLED_TEST_CLUSTER";
+    private static final String NEEDS_TEST_CLUSTER =
+            "breaks parts of the cluster itself, so it needs ENSEMBLED_TEST_CLUSTER";
 
-    private static final String ELSEWHERE = "127.0.0.9";
+    private static final String WRONG_ADDRESS = "127.0.0.9";
 
     @RegisterExtension
     static final Stage STAGE = new Stage("blind");
@@ -52,7 +53,7 @@ class PartialOutageIT {
     @Test
     @Tag("long")
     void lastGoodCommitIsKeptDuringAGitOutage() {
-        // Given a change that was pushed while the Git server is away
+        // Given a change that was pushed while the Git server is down
         Instant start = Instant.now();
         STAGE.git().goAway();
         String commit = STAGE.pushWithoutHint(file.maxClientConnections(51));
@@ -68,9 +69,9 @@ class PartialOutageIT {
     }
 
     @Test
-    @EnabledIfEnvironmentVariable(named = "ENSEMBLED_TEST_CLUSTER", matches = ".+", disabledReason = OUR_CLUSTER)
+    @EnabledIfEnvironmentVariable(named = "ENSEMBLED_TEST_CLUSTER", matches = ".+", disabledReason = NEEDS_TEST_CLUSTER)
     void rolloutContinuesAfterAnApiServerOutage() {
-        // Given a roll with one server down
+        // Given a rolling restart with one server down
         Instant start = Instant.now();
         String commit = STAGE.push(file.maxClientConnections(52));
         STAGE.awaitTakedown(ensemble, start);
@@ -86,7 +87,7 @@ class PartialOutageIT {
     }
 
     @Test
-    @EnabledIfEnvironmentVariable(named = "ENSEMBLED_TEST_CLUSTER", matches = ".+", disabledReason = OUR_CLUSTER)
+    @EnabledIfEnvironmentVariable(named = "ENSEMBLED_TEST_CLUSTER", matches = ".+", disabledReason = NEEDS_TEST_CLUSTER)
     void noMemberIsRestartedWhileAServerDoesNotAnswer() {
         // Given a follower that is frozen
         PodEvent frozen = ensemble.pods().now().values().stream()
@@ -106,7 +107,7 @@ class PartialOutageIT {
                     .isEqualTo("unknown-member"));
             STAGE.nothingRestartsFor(Duration.ofSeconds(15), ensemble);
             assertThat(ensemble.pods().since(start).takedowns()).isEmpty();
-            // When it answers again, then the roll continues without a person
+            // When the follower responds again, then the rollout continues by itself
             faults.resume(frozen);
             STAGE.awaitSettled(ensemble, commit);
             assertThat(ensemble.pods().since(start).order()).hasSize(3).doesNotHaveDuplicates();
@@ -117,8 +118,8 @@ class PartialOutageIT {
 
     @Test
     @Tag("long")
-    @EnabledIfEnvironmentVariable(named = "ENSEMBLED_TEST_CLUSTER", matches = ".+", disabledReason = OUR_CLUSTER)
-    void budgetWithAnOutdatedStatusIsNotTrusted() {
+    @EnabledIfEnvironmentVariable(named = "ENSEMBLED_TEST_CLUSTER", matches = ".+", disabledReason = NEEDS_TEST_CLUSTER)
+    void pdbWithAStaleStatusIsNotTrusted() {
         // Given a rolling restart that waits only for the approval of the leader's restart
         EnsembleFile changed = file.maxClientConnections(54);
         Instant start = Instant.now();
@@ -127,20 +128,22 @@ class PartialOutageIT {
                 STAGE.push(changed.with("rollout: {settle: 2s, progressDeadline: 30s, approval: Leader}")),
                 "approval");
         new ClusterFaults().whileFrozen("controller-manager", () -> {
-            // When no approval is needed and the budget allows nothing, while the disruption controller is frozen
+            // When the approval is no longer needed and the PDB allows no disruption, while the disruption controller
+            // is frozen
             String commit = STAGE.push(changed.with("budget: {maxUnavailable: 0}"));
-            // Then the budget is named, although its status still allows a disruption, and no server is restarted
+            // Then the status names the PDB, although its stale status still allows a disruption, and no server is
+            // restarted
             assertThat(STAGE.awaitGate(ensemble, commit, "budget"))
                     .contains("the status of budget hadoop-budget is behind its spec");
             assertThat(disruptionsAllowed()).isEqualTo(1);
             STAGE.nothingRestartsFor(Duration.ofSeconds(6), ensemble);
             assertThat(ensemble.pods().since(start).takedowns()).hasSize(2);
         });
-        // When the budget's status is updated again, then still no server is restarted, since it allows nothing
+        // When the PDB's status is updated, then still no server is restarted, because it allows no disruption
         await("counted").atMost(TIMEOUT).untilAsserted(() -> assertThat(ensemble.status("rollout", "reason"))
                 .contains("blocked by budget hadoop-budget"));
         STAGE.nothingRestartsFor(Duration.ofSeconds(4), ensemble);
-        // When the budget allows one disruption again, then the roll continues without a person
+        // When the PDB allows one disruption again, then the rollout continues by itself
         STAGE.awaitSettled(ensemble, STAGE.push(changed));
         PodHistory pods = ensemble.pods().since(start);
         assertThat(pods.order()).hasSize(3).doesNotHaveDuplicates();
@@ -161,24 +164,24 @@ class PartialOutageIT {
     }
 
     @Test
-    @EnabledIfEnvironmentVariable(named = "ENSEMBLED_TEST_CLUSTER", matches = ".+", disabledReason = OUR_CLUSTER)
+    @EnabledIfEnvironmentVariable(named = "ENSEMBLED_TEST_CLUSTER", matches = ".+", disabledReason = NEEDS_TEST_CLUSTER)
     @Tag("long")
     void nonCommittingLeaderIsMoved() {
         refreshAddresses();
         try (RollUnderLoad load = new RollUnderLoad(ensemble.pods(), ensemble.clientAddress())) {
-            // Given a leader whose own name resolves to another address than when it was started
+            // Given a leader whose own name now resolves to a different address than at its start
             load.begin();
             Instant start = Instant.now();
             PodEvent leader = ensemble.pods().now().get(load.leader());
-            new ClusterFaults().misname(leader, host(leader.pod()), ELSEWHERE);
+            new ClusterFaults().misname(leader, host(leader.pod()), WRONG_ADDRESS);
             // When a client other than ensembled reconfigures with the same members (ZOOKEEPER-4708)
             superUser().nameAllMembersAgain(leader.address());
-            // Then no write is answered, although all servers report that they serve
-            int written = writesEnd(load);
+            // Then no write is acknowledged, although all servers report that they serve
+            int written = awaitWritesStall(load);
             assertThat(ensemble.podsThatAre("leading - broadcast")).containsExactly(leader.pod());
             assertThat(ensemble.followers()).hasSize(2);
-            // And the sanity test of ensembled detects it, and ensembled makes another server lead
-            RollFigures figures = anotherOneLeads(load, leader, start, written);
+            // And the sanity test detects this, and ensembled forces a leader change
+            RollFigures figures = awaitNewLeader(load, leader, start, written);
             assertThat(figures.pods().takedowns().get(0).evicted()).isTrue();
             assertThat(ensemble.events("RestartingMember")).anyMatch(text -> text.contains("ZOOKEEPER-4708"));
             report("until another one led", figures);
@@ -187,37 +190,37 @@ class PartialOutageIT {
 
     @Test
     @Tag("long")
-    @EnabledIfEnvironmentVariable(named = "ENSEMBLED_TEST_CLUSTER", matches = ".+", disabledReason = OUR_CLUSTER)
+    @EnabledIfEnvironmentVariable(named = "ENSEMBLED_TEST_CLUSTER", matches = ".+", disabledReason = NEEDS_TEST_CLUSTER)
     void nonCommittingLeaderWithoutFollowersIsReplaced() {
         refreshAddresses();
         try (RollUnderLoad load = new RollUnderLoad(ensemble.pods(), ensemble.clientAddress())) {
-            // Given a leader in this state, and a follower that resolves another follower to another address than
-            // before
+            // Given a leader in this state, and a follower for which the other follower's name resolves to a different
+            // address
             load.begin();
             Instant start = Instant.now();
             ClusterFaults faults = new ClusterFaults();
             PodEvent leader = ensemble.pods().now().get(load.leader());
             PodEvent leaves = ensemble.pods().now().get(ensemble.followers().get(0));
             String stays = host(ensemble.followers().get(1));
-            faults.misname(leader, host(leader.pod()), ELSEWHERE);
-            faults.misname(leaves, stays, ELSEWHERE);
+            faults.misname(leader, host(leader.pod()), WRONG_ADDRESS);
+            faults.misname(leaves, stays, WRONG_ADDRESS);
             // When the same members are configured again, then that follower starts an election, and the other one
             // stays
             superUser().nameAllMembersAgain(leader.address());
             await("it looks for a leader").atMost(TIMEOUT).until(() -> ServerWords.peerState(leaves.address())
                     .filter(state -> state.endsWith("broadcast"))
                     .isEmpty());
-            faults.nameRightly(leaves, stays, ELSEWHERE);
-            int written = writesEnd(load);
-            // Then ensembled replaces that leader, which no budget would allow
-            RollFigures figures = anotherOneLeads(load, leader, start, written);
+            faults.nameRightly(leaves, stays, WRONG_ADDRESS);
+            int written = awaitWritesStall(load);
+            // Then ensembled deletes the leader's pod, because no PDB would allow its eviction
+            RollFigures figures = awaitNewLeader(load, leader, start, written);
             assertThat(figures.pods().takedowns().get(0).evicted()).isFalse();
             assertThat(ensemble.events("ReplacingMember")).anyMatch(text -> text.contains("ZOOKEEPER-4708"));
             report("until another one led, one follower away", figures);
         }
     }
 
-    /** Makes each server know the current addresses of the others, as after their last reconfiguration. */
+    /** Reconfigures the ensemble, so that each server resolves the current addresses of the others. */
     private static void refreshAddresses() {
         String before = ensemble.status("configVersion");
         superUser()
@@ -241,8 +244,8 @@ class PartialOutageIT {
         return pod + ".hadoop-headless." + STAGE.namespace() + ".svc";
     }
 
-    /** Waits until no write has been answered for three seconds, and returns how many were answered until then. */
-    private static int writesEnd(RollUnderLoad load) {
+    /** Waits until no write has been acknowledged for three seconds, and returns the number of acknowledged writes. */
+    private static int awaitWritesStall(RollUnderLoad load) {
         Duration silence = Duration.ofSeconds(3);
         AtomicInteger written = new AtomicInteger(load.acknowledged());
         await("no write is answered")
@@ -253,16 +256,16 @@ class PartialOutageIT {
         return written.get();
     }
 
-    /** By a takedown of the non-committing leader and of no other pod. */
-    private static RollFigures anotherOneLeads(RollUnderLoad load, PodEvent mute, Instant start, int written) {
+    /** Waits for a new leader, and asserts that only the non-committing leader was taken down. */
+    private static RollFigures awaitNewLeader(RollUnderLoad load, PodEvent oldLeader, Instant start, int written) {
         await("the gate").atMost(TIMEOUT).untilAsserted(() -> assertThat(ensemble.status("rollout", "gate"))
                 .isEqualTo("sanity-test"));
-        assertThat(STAGE.awaitTakedown(ensemble, start).pod()).isEqualTo(mute.pod());
+        assertThat(STAGE.awaitTakedown(ensemble, start).pod()).isEqualTo(oldLeader.pod());
         await("writes are answered").atMost(TIMEOUT).until(() -> load.acknowledged() > written + 100);
         await("whole").atMost(TIMEOUT).untilAsserted(() -> assertThat(ensemble.condition("Ready"))
                 .isEqualTo("True"));
         RollFigures figures = load.end();
-        assertThat(figures.pods().order()).containsExactly(mute.pod());
+        assertThat(figures.pods().order()).containsExactly(oldLeader.pod());
         assertThat(figures.leaders().leaderChanges()).isEqualTo(1);
         assertThat(figures.missing()).isEmpty();
         return figures;

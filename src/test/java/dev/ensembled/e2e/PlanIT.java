@@ -26,7 +26,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A person plans a change, before it is pushed, and the cluster then does what the plan has said. */
+/** A user plans a change before pushing it, and the cluster then does what the plan said. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PlanIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -46,17 +46,17 @@ class PlanIT {
         ensemble = STAGE.createWithMovedLeader(file);
     }
 
-    private FilePlan plan(EnsembleFile wanted, String... options) {
-        return FilePlan.of(clone, wanted, options);
+    private FilePlan plan(EnsembleFile proposed, String... options) {
+        return FilePlan.of(clone, proposed, options);
     }
 
-    private FilePlan forwarded(EnsembleFile wanted) {
-        return FilePlan.forwarded(STAGE, clone, wanted);
+    private FilePlan forwarded(EnsembleFile proposed) {
+        return FilePlan.forwarded(STAGE, clone, proposed);
     }
 
     @Test
     @Order(0)
-    void imageOfAnotherVersionIsRefusedByThePlanAndByTheDaemon() {
+    void imageOfADifferentVersionIsRejectedByThePlanAndByTheDaemon() {
         EnsembleFile next = file.with("image: docker.io/library/zookeeper:3.8.6");
         Object template = ensemble.statefulSet().getSpec().getTemplate();
         Instant start = Instant.now();
@@ -74,7 +74,7 @@ class PlanIT {
 
     @Test
     @Order(1)
-    void planThroughAForwardedPortIsWhatAWatchThenSees() {
+    void planThroughAPortForwardMatchesTheActualRestarts() {
         EnsembleFile next = file.maxClientConnections(91);
 
         FilePlan plan = forwarded(next);
@@ -86,10 +86,10 @@ class PlanIT {
                 .hasSize(3)
                 .isEqualTo(ensemble.pods().since(start).order());
         assertThat(plan.ensemble().path("changes").findValuesAsText("path")).containsExactly("config.maxClientCnxns");
-        assertThat(plan.evictions()).hasSize(3).allMatch(trial -> trial.path("allowed")
+        assertThat(plan.evictions()).hasSize(3).allMatch(dryRun -> dryRun.path("allowed")
                 .asBoolean());
         assertThat(plan.ensemble().path("ending").path("kind").asText()).isEqualTo("DONE");
-        // A later plan knows how long restarts take, and the same file needs none
+        // A later plan knows how long restarts take, and the unchanged file needs none
         assertThat(forwarded(file.maxClientConnections(92)).ensemble().findValues("expectedSeconds"))
                 .hasSize(3);
         assertThat(forwarded(next).exitCode()).isZero();
@@ -106,7 +106,7 @@ class PlanIT {
 
     @Test
     @Order(2)
-    void refusedChangeIsNamedAndNothingIsStored() {
+    void rejectedChangeIsReportedAndNothingIsStored() {
         long generation = ensemble.resource().getMetadata().getGeneration();
 
         FilePlan shrunk = forwarded(file.with("storage: {size: 1Mi}"));
@@ -132,9 +132,9 @@ class PlanIT {
             String[] options = {"--server", "http://127.0.0.1:" + port.getLocalPort(), "--token-file", token.toString()
             };
 
-            FilePlan blind = plan(next, options);
-            assertThat(blind.document().path("ensembles")).isEmpty();
-            assertThat(blind.document().path("notes").toString()).contains(namespace);
+            FilePlan withoutAccess = plan(next, options);
+            assertThat(withoutAccess.document().path("ensembles")).isEmpty();
+            assertThat(withoutAccess.document().path("notes").toString()).contains(namespace);
 
             TestCluster.kubectl(
                             "-n",
@@ -160,15 +160,15 @@ class PlanIT {
 
     @Test
     @Order(4)
-    void budgetThatWouldBlockIsNamed() {
+    void planNamesThePdbThatWouldBlock() {
         Freeze.of(STAGE, ensemble);
 
         FilePlan plan = forwarded(file.maxClientConnections(94));
 
-        assertThat(plan.evictions()).hasSize(3).allSatisfy(trial -> {
-            assertThat(trial.path("allowed").asBoolean()).isFalse();
-            assertThat(trial.path("blockedBy").asText()).isEqualTo("budget");
-            assertThat(trial.path("message").asText()).contains(Freeze.NAME);
+        assertThat(plan.evictions()).hasSize(3).allSatisfy(dryRun -> {
+            assertThat(dryRun.path("allowed").asBoolean()).isFalse();
+            assertThat(dryRun.path("blockedBy").asText()).isEqualTo("budget");
+            assertThat(dryRun.path("message").asText()).contains(Freeze.NAME);
         });
         JsonNode ending = plan.ensemble().path("ending");
         assertThat(ending.path("gate").asText()).isEqualTo("budget");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Today's daemon takes over a change that waits, whose pod template the previous release has written already. */
+/** The current daemon takes over a blocked change, whose pod template the previous release has already written. */
 @Tag("long")
 @EnabledIf(
         value = "dev.ensembled.e2e.harness.Build#hasPrevious",
@@ -30,7 +30,7 @@ class PreviousDaemonIT {
     static final Stage STAGE = new Stage("previous").previous();
 
     @Test
-    void unapprovedTemplateIsWithdrawnAndTheNextPushRolls() {
+    void unapprovedTemplateIsWithdrawnAndTheNextPushRollsOut() {
         // Given an image that does not exist, which nobody approves
         EnsembleFile file = STAGE.file("solr", 3).with("rollout: {settle: 2s, progressDeadline: 2m}");
         Ensemble ensemble = STAGE.create(file);
@@ -42,7 +42,7 @@ class PreviousDaemonIT {
                 "approval");
         assertThat(ensemble.statefulSet().getStatus().getUpdateRevision()).isNotEqualTo(tested);
 
-        // When the daemon is upgraded, then a lost pod comes back as it was
+        // When the daemon is upgraded, then a lost pod is re-created on the tested revision
         STAGE.upgrade();
         await("withdrawn")
                 .atMost(TIMEOUT)
@@ -66,7 +66,7 @@ class PreviousDaemonIT {
                 .until(() -> ensemble.status("voters").equals("[1, 2, 3]") && ensemble.servesAtNewestRevision());
         assertThat(ensemble.statefulSet().getStatus().getUpdateRevision()).isEqualTo(tested);
 
-        // When an ordinary change is pushed, then it rolls with one leader change and loses no write
+        // When an ordinary change is pushed, then it rolls out with one leader change and loses no write
         try (RollUnderLoad load = new RollUnderLoad(ensemble.pods(), ensemble.clientAddress())) {
             load.begin();
             STAGE.awaitSettled(ensemble, STAGE.push(file.maxClientConnections(71)));

@@ -18,14 +18,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Two of three disks are lost in an installation without backups, and the survivor's data comes back (docs/invariants.md, rule 17). */
+/**
+ * Two of three disks are lost in an installation without backups, and the ensemble is recovered from the survivor
+ * (docs/invariants.md, rule 17).
+ */
 @Tag("long")
 class RecoveryIT {
     @RegisterExtension
     static final Stage STAGE = new Stage("recovery");
 
     @Test
-    void survivorsWritesComeBackOnEveryServerAndSessionsEnd() throws Exception {
+    void survivorsWritesAreRecoveredOnEveryServerAndSessionsExpire() throws Exception {
         Ensemble ensemble = STAGE.create(STAGE.file("solr", 3)
                 .with("config: {extendedTypesEnabled: true, maxSessionTimeout: " + EarlierSession.TIMEOUT_MILLIS
                         + "}"));
@@ -42,7 +45,7 @@ class RecoveryIT {
             STAGE.deleteAtOnce(List.of("solr-0", "solr-1"));
             assertThat(STAGE.awaitStalled(ensemble, "DataLost")).contains("--from-member 3");
 
-            // When the daemon lacks the permissions, the command says so, and nothing is lost
+            // When the daemon lacks the permissions, then the command says so, and nothing is lost
             CommandRun refused = recover();
             assertThat(refused.code()).isEqualTo(3);
             assertThat(refused.err()).contains("pods/exec", "recover-from-a-surviving-member");

@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The volumes of one ensemble become those of another one, and the transaction log gets volumes of its own: all writes stay. */
+/**
+ * An ensemble takes over the volumes of another, and then moves its transaction log to separate volumes and back. No
+ * write is lost.
+ */
 @Tag("long")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RestoredVolumesIT {
@@ -43,13 +46,13 @@ class RestoredVolumesIT {
 
     @BeforeAll
     static void writeAndLoseTheEnsembleButNotItsVolumes() {
-        EnsembleFile former = STAGE.file("druid", 3);
-        Ensemble druid = STAGE.create(former);
+        EnsembleFile original = STAGE.file("druid", 3);
+        Ensemble druid = STAGE.create(original);
         ledger = Ledger.open(druid.clientAddress());
         await("enough is written").until(() -> ledger.size() > 200);
         ledger.stop();
         List<String> volumes = new VolumeClaims(STAGE.client(), STAGE.namespace(), "druid").keepVolumes();
-        STAGE.repository().remove(former.path()).push("Remove druid");
+        STAGE.repository().remove(original.path()).push("Remove druid");
         STAGE.daemon().hint();
         await("the resource is orphaned").atMost(Duration.ofMinutes(1)).until(() -> druid.status("source", "state")
                 .equals("Orphaned"));
@@ -66,7 +69,7 @@ class RestoredVolumesIT {
 
     @Test
     @Order(1)
-    void restoredVolumesAreUsedWhenAPersonSaysWhereTheyComeFrom() {
+    void restoredVolumesAreUsedOnceTheUserNamesTheirOrigin() {
         ensemble = new Ensemble(STAGE.client(), file);
         String commit = STAGE.push(file);
 
@@ -82,7 +85,7 @@ class RestoredVolumesIT {
 
     @Test
     @Order(2)
-    void logGetsVolumesOfItsOwnInOneRoll() {
+    void addingLogVolumesTakesOneRollingRestart() {
         roll("the transaction log gets its own volume", 3, "storage: {size: 1Gi, log: {size: 1Gi}}");
 
         assertThat(mountedClaims()).containsOnly(Set.of("data", "datalog"));
@@ -90,7 +93,7 @@ class RestoredVolumesIT {
 
     @Test
     @Order(3)
-    void logLeavesItsVolumesInTwoRolls() {
+    void removingLogVolumesTakesTwoRollingRestarts() {
         roll("the transaction log leaves its own volume", 6, "storage: {size: 1Gi}");
 
         assertThat(mountedClaims()).containsOnly(Set.of("data"));
@@ -112,7 +115,7 @@ class RestoredVolumesIT {
         assertThat(ledger.missingFrom(ensemble.pods().addresses().values())).isEmpty();
     }
 
-    /** The claims that each pod uses, by the names of their templates. */
+    /** The PVCs that each pod uses, by template name. */
     private static List<Set<String>> mountedClaims() {
         return STAGE
                 .client()

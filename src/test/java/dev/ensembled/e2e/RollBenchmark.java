@@ -35,8 +35,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Restarts three servers under four writers: those of ensembled with its default settings, and those of a well-tuned StatefulSet with
- * ZooKeeper's. docs/performance.md has the command and the results. It asserts only that nothing is lost, never a duration.
+ * Compares rolling restarts of three servers under four writers: ensembled with its defaults, and a well-tuned
+ * StatefulSet with ZooKeeper's defaults. docs/performance.md has the command and the results. The benchmark asserts
+ * that no write is lost, but never a duration.
  */
 @Isolated("measures")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -120,15 +121,15 @@ class RollBenchmark {
                                 .count());
     }
 
-    /** Waits until three pods are ready, without the pod of this UID, and returns the leader's. */
-    private static PodEvent awaitLeader(PodWatch pods, String gone) {
+    /** Waits until three pods are ready, not counting the one with this UID, and returns the leader's pod. */
+    private static PodEvent awaitLeader(PodWatch pods, String deletedUid) {
         return await("three servers serve")
                 .atMost(Duration.ofMinutes(4))
                 .pollInterval(Duration.ofMillis(300))
                 .until(
                         () -> {
                             List<PodEvent> ready = pods.now().values().stream()
-                                    .filter(pod -> pod.ready() && !pod.uid().equals(gone))
+                                    .filter(pod -> pod.ready() && !pod.uid().equals(deletedUid))
                                     .toList();
                             return ready.stream()
                                     .filter(pod -> ready.size() == 3

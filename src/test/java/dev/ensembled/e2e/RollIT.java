@@ -26,7 +26,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Scenarios 1, 2, 5 and 6: an ensemble is bootstrapped, and rolls one server at a time whatever happens meanwhile. */
+/** An ensemble is bootstrapped, and restarts one server at a time, whatever happens meanwhile. */
 @Isolated("measures")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RollIT {
@@ -56,7 +56,7 @@ class RollIT {
                 .doesNotHaveDuplicates()
                 .hasSize(3);
         assertThat(ensemble.servesAtNewestRevision()).isTrue();
-        // And what the daemon has written for its sanity test is on each server
+        // And each server has the znode of the daemon's sanity test
         assertThat(ensemble.pods().addresses().values())
                 .allSatisfy(address -> assertThat(Ledger.childrenAfterSync(address, "/ensembled/sanity"))
                         .containsExactly(STAGE.namespace() + ".kafka"));
@@ -78,7 +78,7 @@ class RollIT {
             Instant pushed = Instant.now();
             STAGE.awaitSettled(ensemble, STAGE.push(file.maxClientConnections(71)));
             RollFigures roll = load.end();
-            // Then each server runs with it
+            // Then each server runs with the new setting
             assertThat(ensemble.everyServerHas("maxClientCnxns", "71")).isTrue();
             // And they were evicted one at a time, the leader last
             PodHistory pods = roll.pods();
@@ -101,13 +101,15 @@ class RollIT {
                 .isEmpty();
     }
 
-    private static void report(RollFigures ours, Duration pushToEviction) {
+    private static void report(RollFigures figures, Duration pushToEviction) {
         List<String> lines = new ArrayList<>(RollFigures.HEADER);
-        lines.add(ours.row("ensembled"));
+        lines.add(figures.row("ensembled"));
         lines.add("");
         lines.add("Each server, from the moment that it was asked to leave:");
         lines.add("");
-        ours.pods().takedowns().forEach(takedown -> lines.add("- " + ours.pods().parts(takedown)));
+        figures.pods()
+                .takedowns()
+                .forEach(takedown -> lines.add("- " + figures.pods().parts(takedown)));
         lines.add("");
         lines.add("Push to first eviction, with a hint: " + Figures.seconds(pushToEviction));
         Report.add("A roll of three servers, four writers", lines);
@@ -116,7 +118,7 @@ class RollIT {
     @Test
     @Order(4)
     void rolloutWaitsForAPodThatSomebodyElseKilled() {
-        // Given a roll with one server down, which the daemon has detected without a hint
+        // Given a rolling restart with one server down, for a push that the daemon found by polling
         Instant start = Instant.now();
         STAGE.daemon().awaitReady();
         String commit = STAGE.pushWithoutHint(file.maxClientConnections(73));
@@ -124,7 +126,7 @@ class RollIT {
         Report.add(
                 "Push to first eviction, without a hint",
                 List.of("One look in 10 s: " + Figures.seconds(Duration.between(start, first.at()))));
-        // When another pod is killed, not by the daemon
+        // When someone else kills another pod
         Map<String, String> uids = ensemble.pods().uids();
         String victim = uids.keySet().stream()
                 .filter(pod -> !pod.equals(first.pod()))
@@ -140,7 +142,7 @@ class RollIT {
         // Then the daemon has taken down only the remaining members, and each while all others were up
         PodHistory pods = ensemble.pods().since(start);
         assertThat(pods.order()).hasSize(3).doesNotHaveDuplicates();
-        // (The last member may have lost its leader to the two others; it is then replaced before it serves again)
+        // (If the other two cost the last member its leader, that member is replaced before it serves again)
         assertThat(first.evicted()).isTrue();
         assertThat(pods.takedowns())
                 .filteredOn(takedown -> !takedown.uid().equals(uids.get(victim)))

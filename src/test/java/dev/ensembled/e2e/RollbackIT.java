@@ -15,14 +15,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A healthy ensemble is rolled back by the command, and that is undone (docs/invariants.md, rule 16). */
+/** The restore command rolls back a healthy ensemble, and then undoes the rollback (docs/invariants.md, rule 16). */
 @Tag("long")
 class RollbackIT {
     @RegisterExtension
     static final Stage STAGE = new Stage("rollback", "e2e/backups");
 
     @Test
-    void badMigrationIsRolledBackAndThatIsUndone() throws Exception {
+    void badMigrationIsRolledBackAndTheRollbackIsUndone() throws Exception {
         Ensemble ensemble = STAGE.create(STAGE.file("solr", 3).with("backup: {keep: {last: 1, daily: 0, weekly: 0}}"));
         Backups backups = new Backups(STAGE, ensemble);
         String empty = backups.awaitAfter("");
@@ -35,13 +35,13 @@ class RollbackIT {
 
         rollBack(ensemble, backup);
 
-        requireOnEveryServer(ensemble, "before");
+        assertOnEveryServer(ensemble, "before");
         String undo = ensemble.status("memory", "rollback", "undo");
         assertThat(backups.times()).contains(backup, undo);
 
         rollBack(ensemble, undo);
 
-        requireOnEveryServer(ensemble, "migrated");
+        assertOnEveryServer(ensemble, "migrated");
     }
 
     private static void rollBack(Ensemble ensemble, String backup) {
@@ -73,7 +73,7 @@ class RollbackIT {
         }
     }
 
-    private static void requireOnEveryServer(Ensemble ensemble, String value) throws Exception {
+    private static void assertOnEveryServer(Ensemble ensemble, String value) throws Exception {
         assertThat(ensemble.pods().addresses()).hasSize(3);
         for (String server : ensemble.pods().addresses().values()) {
             try (CuratorFramework client = client(server)) {

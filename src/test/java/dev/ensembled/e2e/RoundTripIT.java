@@ -22,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The API server returns every field of the shipped manifests as it was applied, in a dry run. Argo CD reports a field that the API server
- * drops or rewrites as out of sync forever.
+ * In a dry run, the API server returns every field of the shipped manifests unchanged. This matters because Argo CD
+ * reports a field that the API server drops or rewrites as out of sync forever.
  */
 class RoundTripIT {
     private static final String NAMESPACE = "e2e-round-trip-" + Long.toString(System.currentTimeMillis() / 1000, 36);
@@ -31,8 +31,8 @@ class RoundTripIT {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /**
-     * Empty lists that must stay in the Kustomize output, because overlays append to them with JSON patches. {@link ArgoCdIT} and
-     * {@link FluxIT} show that neither tool takes them for drift.
+     * Empty lists that must stay in the Kustomize output, because overlays append to them with JSON patches. {@link
+     * ArgoCdIT} and {@link FluxIT} show that neither tool treats them as drift.
      */
     private static final List<String> PATCH_TARGETS = List.of(
             "NetworkPolicy ensembled/spec/ingress: [] came back as nothing",
@@ -45,11 +45,10 @@ class RoundTripIT {
     @BeforeAll
     static void prepare() {
         TestCluster.kubectl("create", "namespace", NAMESPACE).run();
-        String definition = ROOT.resolve("k8s/base/crd.yaml").toString();
-        TestCluster.kubectl("apply", "--server-side", "--force-conflicts", "-f", definition)
+        String crd = ROOT.resolve("k8s/base/crd.yaml").toString();
+        TestCluster.kubectl("apply", "--server-side", "--force-conflicts", "-f", crd)
                 .run();
-        TestCluster.kubectl("wait", "--for=condition=Established", "-f", definition)
-                .run();
+        TestCluster.kubectl("wait", "--for=condition=Established", "-f", crd).run();
     }
 
     @AfterAll

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** An ensemble grows and shrinks under load: one member at a time, without an effect on the members that stay. */
+/** An ensemble scales up and down under load, one member at a time, without affecting the remaining members. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ScaleIT {
     private static final Duration LONGEST_WITHOUT_WRITE = Duration.ofSeconds(10);
@@ -57,7 +57,7 @@ class ScaleIT {
         volumes = new VolumeClaims(STAGE.client(), STAGE.namespace(), "pinot");
     }
 
-    /** Load, watches, and a session with the server that always stays. */
+    /** The load, the watches, and a session with the first server, which is never removed. */
     private static final class Scaling implements AutoCloseable {
         private final MembershipWatch memberships =
                 new MembershipWatch(() -> ensemble.pods().addresses().values());
@@ -73,20 +73,18 @@ class ScaleIT {
             load.begin();
         }
 
-        /**
-         * Pushes, waits, and asserts that the servers that are in both memberships changed in nothing but the membership.
-         */
-        Change to(EnsembleFile wanted) {
+        /** Pushes the file, waits until it is rolled out, and asserts that the remaining servers were not disrupted. */
+        Change to(EnsembleFile desired) {
             memberships.begin();
             Instant start = Instant.now();
             Map<String, String> before = ensemble.pods().uids();
-            STAGE.awaitSettled(ensemble, STAGE.push(wanted));
+            STAGE.awaitSettled(ensemble, STAGE.push(desired));
             Change change = new Change(
                     ensemble.pods().since(start), memberships.timeline(), Duration.between(start, Instant.now()));
             Map<String, String> stayed = new TreeMap<>(before);
             stayed.keySet().retainAll(ensemble.pods().uids().keySet());
             assertThat(ensemble.pods().uids()).as("the pods that stay").containsAllEntriesOf(stayed);
-            // A server whose role changes connects to the leader again, and may not be ready for a moment
+            // A server whose role changes reconnects to the leader, and may briefly be unready
             change.memberships().changes().stream()
                     .flatMap(Collection::stream)
                     .forEach(member -> stayed.remove(ensemble.pod(member - 1)));
@@ -140,7 +138,7 @@ class ScaleIT {
                     .containsOnly("participant")
                     .hasSize(5);
             lines.add(toFive.line("voters 3 to 5"));
-            // When they are removed, then each has left the membership before its pod ends, and its volume stays
+            // When they are removed, then each leaves the membership before its pod terminates, and its volume is kept
             Map<String, String> claims = volumes.uids();
             assertThat(claims).hasSize(5);
             Change toThree = scaling.to(file.voters(3));
@@ -151,7 +149,7 @@ class ScaleIT {
             lines.add(toOne.line("voters 3 to 1"));
             assertThat(toOne.memberships().last()).containsOnlyKeys(1);
             assertThat(volumes.uids()).isEqualTo(claims);
-            // When they are wanted again, then they join as new members: the data on their volumes is set aside
+            // When they are added again, then they join as new members, and the old data on their volumes is set aside
             Change again = scaling.to(file.voters(3));
             lines.add(again.line("voters 1 to 3"));
             assertThat(volumes.uids()).isEqualTo(claims);
@@ -164,7 +162,7 @@ class ScaleIT {
         }
     }
 
-    /** The members that left were removed from the membership before their pods ended. */
+    /** Asserts that these members were removed from the membership before their pods terminated. */
     private static void assertRetired(Change change, Integer... ordinals) {
         assertThat(change.pods().order())
                 .containsExactlyInAnyOrderElementsOf(
@@ -192,11 +190,11 @@ class ScaleIT {
             // When observers are added
             Change added = scaling.to(file.observers(2));
             lines.add(added.line("observers 0 to 2"));
-            // Then they observe, and three members vote all the time
+            // Then they observe, and there are three voters throughout
             assertThat(ensemble.podsThatAre("observing - broadcast"))
                     .containsExactlyInAnyOrder(ensemble.pod(3), ensemble.pod(4));
             assertThat(added.memberships().voters()).containsOnly(3);
-            // When the observers are removed, then they have left the membership before their pods end
+            // When the observers are removed, then they leave the membership before their pods terminate
             Change removed = scaling.to(file);
             lines.add(removed.line("observers 2 to 0"));
             assertRetired(removed, 3, 4);
@@ -232,15 +230,15 @@ class ScaleIT {
     @Test
     @Tag("long")
     @Order(4)
-    void votesAreCountedByGroupsAndPlainlyAgainWithoutARestart() {
+    void quorumGroupsAreAddedAndRemovedWithoutARestart() {
         Map<String, String> uids = ensemble.pods().uids();
-        // When votes are counted by groups, then each server does so, and no server was restarted
+        // When quorum groups are configured, then each server uses them without a restart
         STAGE.awaitSettled(
                 ensemble, STAGE.push(file.with("config: {group.1: '1:2', group.2: '3', weight.3: 0, weight.1: 2}")));
         assertThat(memberships())
                 .allSatisfy(conf -> assertThat(conf).contains("group.1=1:2", "group.2=3", "weight.1=2", "weight.3=0"));
         assertThat(ensemble.pods().uids()).isEqualTo(uids);
-        // When votes are counted without groups again
+        // When the groups are removed again
         STAGE.awaitSettled(ensemble, STAGE.push(file));
         assertThat(memberships()).allSatisfy(conf -> assertThat(conf).doesNotContain("group.", "weight."));
         assertThat(ensemble.pods().uids()).isEqualTo(uids);
@@ -287,7 +285,7 @@ class ScaleIT {
         try (RollUnderLoad load = new RollUnderLoad(
                 ensemble.pods(), IntStream.range(0, 5).mapToObj(ensemble::pod).toList(), ensemble.clientAddress())) {
             load.begin();
-            // When the servers have to be restarted for a password that none of them knows, and more members are wanted
+            // When the servers must restart for a password that none of them knows, and the ensemble is scaled up
             superSecret().delete();
             await("another password")
                     .atMost(Duration.ofMinutes(3))

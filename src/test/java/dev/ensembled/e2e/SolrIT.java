@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A SolrCloud that is configured as docs/clients.md says. */
+/** Runs SolrCloud, configured as in docs/clients.md. */
 @Tag("long")
 class SolrIT {
     @RegisterExtension
@@ -57,7 +57,7 @@ class SolrIT {
             }
             solr.createCollection("films");
 
-            // Solr warns of its shorter connection string until it is restarted
+            // Solr warns that its connection string is incomplete until it is restarted
             assertThat(awaitStatus(solr, "yellow", 5).path("errors").toString()).contains("connection string");
             solr.start(recipe.environment(STAGE));
             awaitStatus(solr, "green", 5);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Scenario 7: an error in a commit affects only the ensemble that it is about, and removes nothing. */
+/** An error in a commit affects only the ensemble whose file has the error, and removes nothing. */
 class SourceIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -45,7 +45,7 @@ class SourceIT {
     }
 
     @Test
-    void anInvalidFileHoldsItsOwnEnsembleAndTheOtherGoesOn() {
+    void invalidFileBlocksOnlyItsOwnEnsemble() {
         // When a commit breaks one file and changes another
         Map<String, String> uids = pinotEnsemble.pods().uids();
         STAGE.repository().write(pinot.path(), pinot.yaml().replace("voters: 1", "voters: many"));
@@ -53,7 +53,7 @@ class SourceIT {
         // Then the valid file is rolled out
         STAGE.awaitSettled(hbaseEnsemble, commit);
         assertThat(hbaseEnsemble.everyServerHas("maxClientCnxns", "91")).isTrue();
-        // And the other ensemble stays as it was, and reports where the error is
+        // And the other ensemble is unchanged, and reports the location of the error
         await("held").atMost(TIMEOUT).untilAsserted(() -> {
             assertThat(pinotEnsemble.status("source", "state")).isEqualTo("Held");
             assertThat(pinotEnsemble.status("source", "message")).contains(pinot.path() + ":8", "voters");
@@ -63,11 +63,11 @@ class SourceIT {
 
     @Test
     void aRemovedFileLeavesItsEnsembleRunningAsAnOrphan() {
-        // When the file of an ensemble leaves the repository
+        // When an ensemble's file is removed from the repository
         Map<String, String> uids = pinotEnsemble.pods().uids();
         STAGE.repository().remove(pinot.path());
         STAGE.push(hbase);
-        // Then the ensemble is orphaned, and runs
+        // Then the ensemble is orphaned, and keeps running
         await("orphaned").atMost(TIMEOUT).untilAsserted(() -> assertThat(pinotEnsemble.status("source", "state"))
                 .isEqualTo("Orphaned"));
         STAGE.nothingRestartsFor(Duration.ofSeconds(5), pinotEnsemble);
@@ -76,13 +76,13 @@ class SourceIT {
     }
 
     @Test
-    void emptiedRepositoryRemovesNotEvenDeletableEnsembles() {
+    void emptiedRepositoryDoesNotEvenRemoveDeletableEnsembles() {
         // When all ensembles are removed from the repository at once
         Map<String, String> hbaseUids = hbaseEnsemble.pods().uids();
         Map<String, String> pinotUids = pinotEnsemble.pods().uids();
         STAGE.repository().remove("ensembles").push("Oops");
         STAGE.daemon().hint();
-        // Then both wait for a confirmation, and both run
+        // Then both wait for a confirmation, and keep running
         await("reported").atMost(TIMEOUT).untilAsserted(() -> {
             assertThat(pinotEnsemble.status("source", "state")).isEqualTo("RemovalPending");
             assertThat(hbaseEnsemble.status("source", "state")).isEqualTo("RemovalPending");

@@ -21,7 +21,7 @@ class StopIT {
     static final Stage STAGE = new Stage("stop");
 
     @Test
-    void serversStartWithEveryWriteAndWithoutWhatWasPushedMeanwhile() {
+    void serversStartAgainWithEveryWriteOnThePreviousRevision() {
         EnsembleFile file = STAGE.file("nightly", 3)
                 .with("storage: {size: 1Gi, deletionPolicy: Delete}")
                 .with("rollout: {settle: 2s, progressDeadline: 2m}");
@@ -31,7 +31,8 @@ class StopIT {
         try (Ledger ledger = Ledger.open(service)) {
             await("enough is written").atMost(TIMEOUT).until(() -> ledger.size() > 50);
 
-            // When a stop is pushed with an image that does not exist, then no pod is left, and the image waits
+            // When a stop is pushed together with an image that does not exist, then all pods terminate, and the image
+            // stays pending
             STAGE.push(file.with("stopped: true").with(BAD_IMAGE));
             await("stopped").atMost(TIMEOUT).until(() -> ensemble.reason("Ready")
                     .equals("Stopped"));
@@ -41,7 +42,8 @@ class StopIT {
             assertThat(ensemble.status("voters")).isEqualTo("[1, 2, 3]");
             await("no pod").atMost(TIMEOUT).until(() -> ensemble.pods().now().isEmpty());
 
-            // When it is started, and an approval then holds the image, all servers are back as they were
+            // When the ensemble is started while an approval blocks the image, then all servers return on the previous
+            // revision
             STAGE.awaitGate(
                     ensemble,
                     STAGE.push(

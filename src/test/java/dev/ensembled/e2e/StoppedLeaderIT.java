@@ -26,8 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * A leader of the daemon that stands still, is cut off or has a wrong clock in the middle of a roll never acts beside another
- * one. The two replicas are processes on this machine, so that a scenario decides where the leader stands.
+ * The daemon's active replica (the leader) never acts alongside another one, even if it is frozen, partitioned or has a
+ * wrong clock in mid-rollout. The two replicas are local processes, so that a test can choose where the leader is
+ * suspended.
  */
 @Tag("long")
 class StoppedLeaderIT {
@@ -35,7 +36,7 @@ class StoppedLeaderIT {
     static final Stage STAGE = new Stage("stopped-leader", "high-availability");
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    /** EX_TEMPFAIL: the process ends because another replica leads. */
+    /** EX_TEMPFAIL: the process exits because another replica holds the Lease. */
     private static final int LEADERSHIP_LOST = 75;
 
     private static int connections = 100;
@@ -60,14 +61,14 @@ class StoppedLeaderIT {
     }
 
     @AfterAll
-    static void end() {
+    static void closeProxy() {
         api.close();
     }
 
     @BeforeEach
-    void startTwo() {
+    void startReplicas() {
         leader = start("leader");
-        // Nothing leads after a replica has ended in order
+        // Nobody holds the Lease after a graceful shutdown
         await("it leads").atMost(TIMEOUT).ignoreExceptions().until(() -> replicas.leader()
                 .equals(leader.replica()));
         follower = start("follower").awaitReady();
@@ -79,7 +80,7 @@ class StoppedLeaderIT {
     }
 
     @AfterEach
-    void endTwo() {
+    void stopReplicas() {
         leader.close();
         if (follower != null) {
             follower.close();
@@ -94,22 +95,22 @@ class StoppedLeaderIT {
     }
 
     @Test
-    void evictionOfALeaderThatStoodStillBeforeTheCallIsRefusedByTheApiServer() {
+    void apiServerRejectsTheEvictionOfALeaderFrozenAfterItsLeaseCheck() {
         try (Standstill standstill = leader.standstill()) {
-            // Given a leader that has decided to evict a server and has checked its lease, and stands still
+            // Given a leader that is frozen after deciding to evict a server and checking its Lease
             String commit = push();
             standstill.await(Moment.AFTER_THE_CHECK_OF_THE_LEASE, TIMEOUT);
             assertThat(leader.link().evictions()).isEmpty();
             assertThat(ensemble.pods().since(start).takedowns()).isEmpty();
-            // And another one that takes over and finishes the roll, so that every budget allows an eviction again
+            // And another replica that takes over and completes the rollout, so that the PDB allows an eviction again
             assertThat(replicas.awaitOtherThan(leader.replica())).isEqualTo(follower.replica());
             STAGE.awaitSettled(ensemble, commit);
-            // When it goes on
+            // When the old leader resumes
             standstill.resumeWithoutElection();
             await("its call")
                     .atMost(TIMEOUT)
                     .until(() -> !leader.link().evictions().isEmpty());
-            // Then the API server refuses its call, since that server was restarted meanwhile
+            // Then the API server rejects its eviction, because that pod has been replaced
             assertThat(leader.link().evictions()).extracting(Eviction::status).containsExactly(409);
             standstill.resumeElection();
         }
@@ -118,7 +119,7 @@ class StoppedLeaderIT {
     }
 
     @Test
-    void leaderThatStoodStillBeforeItLooksAtItsLeaseSendsNothing() {
+    void leaderFrozenBeforeItsLeaseCheckSendsNothing() {
         try (Standstill standstill = leader.standstill()) {
             String commit = push();
             standstill.await(Moment.BEFORE_THE_CHECK_OF_THE_LEASE, TIMEOUT);
@@ -135,17 +136,17 @@ class StoppedLeaderIT {
 
     @Test
     void leaderThatIsCutOffStopsBeforeAnotherOneTakesOver() {
-        // Given a roll with one server down
+        // Given a rolling restart with one server down
         String commit = push();
         STAGE.awaitTakedown(ensemble, start);
-        // When the leader is cut off from the API server, then it says that it may not act, and only then another one
-        // leads
+        // When the leader is cut off from the API server, then it reports that it is not ready before another replica
+        // takes over
         leader.link().cut();
         await("it stops").atMost(TIMEOUT).until(() -> !leader.isReady());
         assertThat(replicas.leader()).isEqualTo(leader.replica());
         assertThat(replicas.awaitOtherThan(leader.replica())).isEqualTo(follower.replica());
         STAGE.awaitSettled(ensemble, commit);
-        // And what it had sent arrives too late to change anything
+        // And its pending requests arrive too late to change anything
         leader.link().repair();
         assertThat(leader.awaitEnd()).isEqualTo(LEADERSHIP_LOST);
         STAGE.nothingRestartsFor(Duration.ofSeconds(5), ensemble);
@@ -153,16 +154,16 @@ class StoppedLeaderIT {
     }
 
     @Test
-    void clockOfTheLeaderThatIsSetForwardChangesNoLeader() {
-        clockOfTheLeaderIsSet(Duration.ofHours(1));
+    void settingTheLeadersClockForwardCausesNoFailover() {
+        assertLeaderSurvivesClockShift(Duration.ofHours(1));
     }
 
     @Test
-    void clockOfTheLeaderThatIsSetBackChangesNoLeader() {
-        clockOfTheLeaderIsSet(Duration.ofHours(-1));
+    void settingTheLeadersClockBackCausesNoFailover() {
+        assertLeaderSurvivesClockShift(Duration.ofHours(-1));
     }
 
-    private void clockOfTheLeaderIsSet(Duration difference) {
+    private void assertLeaderSurvivesClockShift(Duration difference) {
         Tools.require(DaemonProcess.clockCanBeSet(), "libfaketime is missing: install Debian's package libfaketime");
         int transitions = replicas.transitions();
         String commit = push();

@@ -27,8 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A change with which no server can run stops at the first member and reports why in the pod's own words; a revert
- * repairs it.
+ * A change that no server can run stops at the first member, and the status quotes the pod's own error. A revert
+ * repairs the member.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("long")
@@ -46,38 +46,38 @@ class StuckRollIT {
     }
 
     /**
-     * A change with which no server can run.
+     * A change that no server can run.
      *
-     * @param line of the spec
-     * @param reason of the condition Stalled
-     * @param words of the pod that the condition's message contains
+     * @param line the line of the spec
+     * @param reason the expected reason of the Stalled condition
+     * @param error the pod's error, which the condition's message must contain
      */
-    private record Bad(String line, String reason, String words) {
+    private record BadChange(String line, String reason, String error) {
         @Override
         public String toString() {
             return reason;
         }
     }
 
-    static List<Bad> badChanges() {
+    static List<BadChange> badChanges() {
         return List.of(
-                new Bad(
+                new BadChange(
                         "jvm: {heap: 128Mi, options: [\"-XX:MaxTenuringThreshold=99\"]}",
                         "MemberCrashing",
                         "MaxTenuringThreshold"),
-                // The server serves, accepts sessions, and closes them at the first request that is longer
-                new Bad("jvm: {heap: 128Mi, options: [-Djute.maxbuffer=64]}", "SanityTest", "writing through"),
-                new Bad("image: docker.io/library/zookeeper:no-such-version", "MemberImage", "no-such-version"),
-                new Bad(
+                // The server serves and accepts sessions, but closes them at the first longer request
+                new BadChange("jvm: {heap: 128Mi, options: [-Djute.maxbuffer=64]}", "SanityTest", "writing through"),
+                new BadChange("image: docker.io/library/zookeeper:no-such-version", "MemberImage", "no-such-version"),
+                new BadChange(
                         "podTemplate: {spec: {nodeSelector: {example.com/no-such: node}}}",
                         "MemberUnschedulable",
                         "nodes are available"),
                 // The JVM then resolves names from this file instead of DNS, and finds no peer.
-                new Bad(
+                new BadChange(
                         "jvm: {heap: 128Mi, options: [\"-Djdk.net.hosts.file=/etc/hosts\"]}",
                         "MemberNotServing",
                         "not serving"),
-                new Bad(
+                new BadChange(
                         "podTemplate: {spec: {readinessGates: [{conditionType: example.com/never}]}}",
                         "MemberNotReady",
                         "not ready"));
@@ -86,18 +86,18 @@ class StuckRollIT {
     @ParameterizedTest
     @MethodSource("badChanges")
     @Order(1)
-    void rolloutStopsAfterOneMemberAndARevertHealsIt(Bad bad) {
+    void rolloutStopsAfterOneMemberAndARevertHealsIt(BadChange bad) {
         Map<String, String> uids = ensemble.pods().uids();
         try (RollUnderLoad load = new RollUnderLoad(ensemble.pods(), ensemble.clientAddress())) {
-            // When a change is pushed with which no server can run
+            // When a change that no server can run is pushed
             load.begin();
             Instant start = Instant.now();
             STAGE.push(file.with(bad.line()));
             // Then the ensemble stalls, and reports why
             String message = STAGE.awaitStalled(ensemble, bad.reason());
             Duration untilStalled = Duration.between(start, Instant.now());
-            assertThat(message).contains(bad.words());
-            // And one member was taken down, a follower, and no other member is
+            assertThat(message).contains(bad.error());
+            // And only one member, a follower, was taken down
             List<String> takenDown = ensemble.pods().since(start).order();
             assertThat(takenDown).hasSize(1).doesNotContain(load.leader());
             STAGE.nothingRestartsFor(Duration.ofSeconds(4), ensemble);
@@ -117,7 +117,7 @@ class StuckRollIT {
     @Test
     @Order(2)
     void rolloutThatStopsAtTheLastFollowerKeepsTheLeader() {
-        // Given a change that one node does not allow, the node of the follower that is last before the leader
+        // Given a change that excludes the node of the last follower to be restarted
         String leader = ensemble.podsThatAre("leading - broadcast").get(0);
         List<String> followers = ensemble.followers();
         String last = followers.get(followers.size() - 1);
@@ -128,10 +128,10 @@ class StuckRollIT {
         STAGE.push(file.with("podTemplate: {spec: {affinity: {nodeAffinity:"
                 + " {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [{matchExpressions: [{key:"
                 + " kubernetes.io/hostname, operator: NotIn, values: [" + node + "]}]}]}}}}}"));
-        // Then the roll gets as far as that follower
+        // Then the rollout gets as far as that follower
         assertThat(STAGE.awaitStalled(ensemble, "MemberUnschedulable")).contains("nodes are available");
         assertThat(ensemble.pods().since(start).order()).containsExactlyInAnyOrderElementsOf(followers);
-        // When it is reverted, then both followers are as before, and the leader was never taken down
+        // When the change is reverted, then both followers are reverted, and the leader was never taken down
         STAGE.awaitSettled(ensemble, STAGE.push(file));
         assertThat(ensemble.pods().uids()).containsEntry(leader, leaderUid);
         assertThat(ensemble.pods().since(start).order()).doesNotContain(leader).hasSize(4);
@@ -139,7 +139,7 @@ class StuckRollIT {
 
     @Test
     @Order(3)
-    void detachedVolumeStopsTheRolloutAndARevertHealsIt() {
+    void unattachableVolumeStopsTheRolloutAndARevertHealsIt() {
         VolumeClaims volumes = new VolumeClaims(STAGE.client(), STAGE.namespace(), "solr");
         Map<String, String> pods = ensemble.pods().uids();
         String fourth = ensemble.pod(3);
@@ -150,10 +150,10 @@ class StuckRollIT {
                 RollUnderLoad load = new RollUnderLoad(ensemble.pods(), all, ensemble.clientAddress())) {
             load.begin();
             Instant start = Instant.now();
-            // When two more voters are wanted
+            // When two voters are added
             STAGE.push(file.voters(5));
             volume.refuse("rack 12 is out of paths");
-            // Then the ensemble stalls, and reports what Kubernetes reports about the attachment
+            // Then the ensemble stalls, and quotes Kubernetes' attachment error
             String message = STAGE.awaitStalled(ensemble, "MemberVolume");
             Duration untilStalled = Duration.between(start, Instant.now());
             assertThat(message).contains("member 4", "FailedAttachVolume", "rack 12 is out of paths");
@@ -177,20 +177,20 @@ class StuckRollIT {
 
     @Test
     @Order(4)
-    void templateWhosePodsAreRefusedIsNotReleased() {
+    void templateWhosePodsFailAdmissionIsNotApplied() {
         Map<String, String> uids = ensemble.pods().uids();
         try (RollUnderLoad load = new RollUnderLoad(ensemble.pods(), ensemble.clientAddress())) {
             load.begin();
             Instant start = Instant.now();
-            // When pods are wanted that the API server's admission refuses
+            // When a pod template is pushed whose pods fail admission
             STAGE.push(file.with("podTemplate: {spec: {priorityClassName: no-such-class}}"));
-            // Then the ensemble stalls with the message of that refusal, and keeps its pods and its template
+            // Then the ensemble stalls with the admission error, and keeps its pods and its template
             String message = STAGE.awaitStalled(ensemble, "RefusedByApi");
             Duration untilStalled = Duration.between(start, Instant.now());
             assertThat(message).contains("no PriorityClass with name no-such-class");
             assertThat(ensemble.servesAtNewestRevision()).isTrue();
             STAGE.nothingRestartsFor(Duration.ofSeconds(4), ensemble);
-            // When it is reverted, then no server has left
+            // When the change is reverted, then no server has been restarted
             Instant reverted = Instant.now();
             STAGE.awaitSettled(ensemble, STAGE.push(file));
             RollFigures figures = load.end();
@@ -201,7 +201,7 @@ class StuckRollIT {
         }
     }
 
-    /** Reports what was measured in a scenario that has just ended. */
+    /** Reports the measurements of a scenario that has just finished. */
     private static void report(String title, String message, Duration untilStalled, Instant reverted) {
         Report.add(
                 title,

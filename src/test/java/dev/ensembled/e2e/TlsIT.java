@@ -40,7 +40,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The servers of an ensemble encrypt their connections to each other and to clients, and no write is lost on the way there. */
+/** Servers encrypt their connections to each other and to clients, and enabling TLS loses no write. */
 @Tag("long")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class TlsIT {
@@ -66,7 +66,7 @@ class TlsIT {
 
     @Test
     @Order(1)
-    void planShowsThreeRollsAndWithoutACertificateNothingIsRestarted(@TempDir Path clone) {
+    void planShowsThreeRollingRestartsAndNothingRestartsWithoutACertificate(@TempDir Path clone) {
         Instant start = Instant.now();
         assertThat(FilePlan.forwarded(STAGE, clone, encrypted).restarts())
                 .hasSize(9)
@@ -81,7 +81,7 @@ class TlsIT {
 
     @Test
     @Order(2)
-    void threeRollsTurnTlsOnAndLoseNoWrite() {
+    void threeRollingRestartsEnableTlsAndLoseNoWrite() {
         assertThat(ensemble.pods().addresses().values()).noneMatch(TlsIT::speaksTls);
         commit = STAGE.push(encrypted.maxClientConnections(72));
         try (RollUnderLoad load = new RollUnderLoad(ensemble.pods(), ensemble.clientAddress())) {
@@ -101,8 +101,8 @@ class TlsIT {
 
     @Test
     @Order(3)
-    void renewedCertificateIsRolledOutAndOneThatTheOthersWouldRefuseIsNot() {
-        // When the certificate is replaced by one of another authority
+    void renewedCertificateIsRolledOutOnlyIfThePeersTrustIt() {
+        // When the certificate is replaced by one from a different CA
         Instant start = Instant.now();
         TestAuthority successor = new TestAuthority("first");
         STAGE.secret(QUORUM, successor.issue());
@@ -111,7 +111,7 @@ class TlsIT {
         assertThat(reason).contains("put both the old and the new CA");
         assertThat(ensemble.pods().since(start).takedowns()).isEmpty();
 
-        // When both authorities are trusted, then the new certificate is rolled out
+        // When both CAs are trusted, then the new certificate is rolled out
         Map<String, String> both = new TreeMap<>(AUTHORITY.issue());
         both.put("ca.crt", AUTHORITY.pem() + successor.pem());
         STAGE.secret(QUORUM, both);
@@ -139,7 +139,7 @@ class TlsIT {
 
     @Test
     @Order(5)
-    void revertInTheMiddleOfARollTurnsTlsOffAgain() {
+    void disablingTlsCanBeRevertedMidRolloutAndThenCompleted() {
         try (RollUnderLoad load = new RollUnderLoad(ensemble.pods(), ensemble.clientAddress())) {
             load.begin();
             Instant start = Instant.now();
@@ -157,10 +157,12 @@ class TlsIT {
                 .until(() -> ensemble.pods().addresses().values().stream().noneMatch(TlsIT::speaksTls));
     }
 
-    /** Without a push, as cert-manager does it; the second certificate expires while the ensemble runs. */
+    /**
+     * Renews certificates without a push, as cert-manager does. The second certificate expires while the ensemble runs.
+     */
     @Test
     @Order(6)
-    void renewedCertificateIsReadWithoutARestartAlsoAfterTheFormerOneExpired() {
+    void renewedCertificateIsReloadedWithoutARestartEvenAfterExpiry() {
         STAGE.secret(QUORUM, AUTHORITY.issue());
         STAGE.awaitSettled(ensemble, STAGE.push(encrypted.maxClientConnections(74)));
         Instant start = Instant.now();
@@ -170,7 +172,7 @@ class TlsIT {
         assertThat(ensemble.message("CertificateExpiring")).contains("Secret/kafka-quorum-tls expires at", "renew it");
         assertThat(ensemble.pods().since(start).takedowns()).isEmpty();
 
-        // When it has expired, then the servers serve, and none is restarted
+        // When the certificate has expired, then the servers keep serving, and none is restarted
         await("the certificate has expired").atMost(Duration.ofMinutes(5)).until(() -> Instant.now()
                 .isAfter(expires.plusSeconds(2)));
         commit = STAGE.push(encrypted.maxClientConnections(73));
@@ -179,12 +181,12 @@ class TlsIT {
         assertThat(ensemble.pods().since(start).takedowns()).isEmpty();
         assertThat(ensemble.everyServerRuns("3.9.5")).isTrue();
 
-        // When it is renewed, then the rollout goes on
+        // When the certificate is renewed, then the rollout continues
         renew(AUTHORITY.issue());
         STAGE.awaitSettled(ensemble, commit);
         assertThat(ensemble.pods().since(start).takedowns())
                 .hasSize(3)
-                // The others have read the renewed certificate, so that each restarted server is back soon
+                // The others have reloaded the renewed certificate, so each restarted server rejoins quickly
                 .allSatisfy(RollIT::evictedWhileTheOthersWereUp);
         assertThat(ensemble.events("Stalled"))
                 .filteredOn(event -> !earlierStalls.contains(event))
@@ -193,7 +195,7 @@ class TlsIT {
 
     @Test
     @Order(7)
-    void newEnsembleBeginsWithTlsAndServesOnlyClientsWithACertificate(@TempDir Path directory) throws Exception {
+    void newEnsembleStartsWithTlsAndServesOnlyClientsWithACertificate(@TempDir Path directory) throws Exception {
         STAGE.secret("solr-quorum-tls", AUTHORITY.issue());
         STAGE.secret("solr-client-tls", AUTHORITY.issue());
 
@@ -202,12 +204,12 @@ class TlsIT {
         assertThat(solr.pods().addresses().values()).allMatch(TlsIT::speaksTls);
         String address = solr.clientAddress() + ":2281";
         Path trusted = Files.writeString(directory.resolve("authority.pem"), AUTHORITY.pem());
-        Path own = Files.writeString(directory.resolve("own.pem"), keyStore(AUTHORITY.issue()));
-        Path strange =
+        Path clientKey = Files.writeString(directory.resolve("own.pem"), keyStore(AUTHORITY.issue()));
+        Path untrustedKey =
                 Files.writeString(directory.resolve("strange.pem"), keyStore(new TestAuthority("other").issue()));
-        assertThat(SecureClient.children("/", address, trusted, own)).contains("zookeeper");
+        assertThat(SecureClient.children("/", address, trusted, clientKey)).contains("zookeeper");
         assertThatThrownBy(() -> SecureClient.children("/", address, trusted)).isInstanceOf(IOException.class);
-        assertThatThrownBy(() -> SecureClient.children("/", address, trusted, strange))
+        assertThatThrownBy(() -> SecureClient.children("/", address, trusted, untrustedKey))
                 .isInstanceOf(IOException.class);
 
         // When the Secret is deleted, then the servers keep their certificate, also after a restart
@@ -224,7 +226,7 @@ class TlsIT {
         assertThat(solr.pods().addresses().values()).allMatch(TlsIT::speaksTls);
     }
 
-    /** The three steps to TLS for all clients, and the way back. */
+    /** The three steps to requiring TLS for all clients, and how to undo that. */
     @Test
     @Order(8)
     void portWithoutTlsIsClosedWhenItsLastClientHasLeft(@TempDir Path directory) throws Exception {
@@ -233,11 +235,11 @@ class TlsIT {
         EnsembleFile required = file.with("tls: {client: {authentication: Need, required: true}}");
         Ensemble pinot = STAGE.create(file.with("tls: {client: {authentication: Need}}"));
         Path trusted = Files.writeString(directory.resolve("authority.pem"), AUTHORITY.pem());
-        Path own = Files.writeString(directory.resolve("own.pem"), keyStore(AUTHORITY.issue()));
+        Path clientKey = Files.writeString(directory.resolve("own.pem"), keyStore(AUTHORITY.issue()));
         String plain = pinot.clientAddress();
         Instant start = Instant.now();
 
-        // When TLS is required, then clients without it are named, and stay connected
+        // When TLS is required, then plain-text clients are reported, and stay connected
         String pushed;
         try (LongSession client = LongSession.with(plain)) {
             pushed = STAGE.push(required);
@@ -246,13 +248,14 @@ class TlsIT {
             assertThat(client.lives()).isTrue();
         }
 
-        // When they have left, then the port is closed without a restart
+        // When they have disconnected, then the port is closed without a restart
         STAGE.awaitSettled(pinot, pushed);
         assertThat(pinot.pods().since(start).takedowns()).isEmpty();
         assertThat(pinot.pods().addresses().values()).noneMatch(TlsIT::acceptsPlain);
-        assertThat(SecureClient.children("/", plain + ":2281", trusted, own)).contains("ensembled");
+        assertThat(SecureClient.children("/", plain + ":2281", trusted, clientKey))
+                .contains("ensembled");
 
-        // And everything else works without it: a restart of each server, another member, another certificate
+        // And everything else works without that port: a rolling restart, a new member and a new certificate
         STAGE.awaitSettled(pinot, STAGE.push(required.maxClientConnections(76)));
         assertThat(pinot.pods().since(start).takedowns()).hasSize(3).allSatisfy(RollIT::evictedWhileTheOthersWereUp);
         STAGE.secret("pinot-client-tls", AUTHORITY.issueFor("pinot"));
@@ -262,7 +265,7 @@ class TlsIT {
         STAGE.awaitSettled(pinot, pushed);
         assertThat(pinot.pods().addresses().values()).hasSize(4).noneMatch(TlsIT::acceptsPlain);
 
-        // When the port with TLS is removed, then nothing changes, since clients would have none
+        // When the TLS port is removed, then the change is rejected, because clients would have no port left
         assertThat(STAGE.awaitGate(pinot, STAGE.push(file), "refused"))
                 .contains("first set spec.tls.client.required to false");
         start = Instant.now();

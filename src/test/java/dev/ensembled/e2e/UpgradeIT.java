@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Another version of ZooKeeper: one server first, with a soak period, then the others, the leader last. */
+/** Upgrades ZooKeeper: one server first, followed by a soak period, and then the others, the leader last. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class UpgradeIT {
     private static final Duration SOAK = Duration.ofSeconds(10);
@@ -37,8 +37,7 @@ class UpgradeIT {
 
     @BeforeAll
     static void create() {
-        // Each server has a certificate, so that versions connect to each other with TLS, and snapshots are requested
-        // with it
+        // Uses TLS, to cover both connections between different versions and snapshot requests over HTTPS
         STAGE.secret("kafka-quorum-tls", new TestAuthority("servers").issue());
         file = STAGE.file("kafka", 3)
                 .with("tls: {quorum: true}")
@@ -49,7 +48,7 @@ class UpgradeIT {
 
     @Test
     @Order(1)
-    void revertDuringTheUpgradeGoesBack() {
+    void revertDuringTheUpgradeRestoresTheOldVersion() {
         assertThat(ensemble.everyServerRuns("3.8.6")).isTrue();
         try (RollUnderLoad load = new RollUnderLoad(ensemble.pods(), ensemble.clientAddress())) {
             load.begin();
@@ -73,15 +72,15 @@ class UpgradeIT {
     @Test
     @Order(2)
     void ensembleUpgradesToTheNextMinorVersion() {
-        upgrades("3.8.6", "3.9.5");
+        assertUpgrade("3.8.6", "3.9.5");
     }
 
     @Test
     @Order(3)
-    void downgradeToTheOlderMinorVersionIsRefused() {
-        // When the older version is wanted again
+    void downgradeToTheOlderMinorVersionIsRejected() {
+        // When the older version is pushed again
         STAGE.push(file.with("version: 3.8.6"));
-        // Then it is refused with a reason, and every server stays
+        // Then it is rejected with a reason, and no server restarts
         assertThat(STAGE.awaitStalled(ensemble, "Refused")).contains("3.9.5", "3.8.6", "spec.allow.downgrade");
         STAGE.nothingRestartsFor(Duration.ofSeconds(4), ensemble);
         assertThat(ensemble.everyServerRuns("3.9.5")).isTrue();
@@ -93,8 +92,8 @@ class UpgradeIT {
     void ensembleGoesBackByAPatchLevelAndForwardAgain() {
         STAGE.awaitSettled(ensemble, STAGE.push(file.with("version: 3.9.4")));
         assertThat(ensemble.everyServerRuns("3.9.4")).isTrue();
-        upgrades("3.9.4", "3.9.5");
-        // And before the first server left, one had written a snapshot, which servers can do on request since 3.9
+        assertUpgrade("3.9.4", "3.9.5");
+        // And a server wrote a snapshot before the first restart, which ZooKeeper supports on request since 3.9
         assertThat(ensemble.events("SnapshotTaken"))
                 .anySatisfy(event -> assertThat(event).contains("3.9.5"));
     }
@@ -106,7 +105,7 @@ class UpgradeIT {
         Instant start = Instant.now();
         // When the spec names one version, and an image of another version
         STAGE.push(file.with("version: 3.9.4").with("image: docker.io/library/zookeeper:3.9.5"));
-        // Then that is reported, and no server is restarted
+        // Then the mismatch is reported, and no server is restarted
         assertThat(STAGE.awaitStalled(ensemble, "EffectiveState")).contains("3.9.4", "3.9.5");
         STAGE.nothingRestartsFor(Duration.ofSeconds(4), ensemble);
         assertThat(ensemble.pods().since(start).order()).isEmpty();
@@ -115,7 +114,7 @@ class UpgradeIT {
                 ensemble, STAGE.push(file.with("version: 3.9.5").with("image: docker.io/library/zookeeper:3.9.5")));
     }
 
-    private static void upgrades(String from, String to) {
+    private static void assertUpgrade(String from, String to) {
         assertThat(ensemble.everyServerRuns(from)).isTrue();
         try (RollUnderLoad load = new RollUnderLoad(ensemble.pods(), ensemble.clientAddress())) {
             String leader = load.leader();
@@ -131,7 +130,7 @@ class UpgradeIT {
                     .as("down when %s left", takedown.pod())
                     .isEmpty());
             assertThat(figures.leaders().leaderChanges()).isEqualTo(1);
-            // And the soak period of the first server had ended before the second one left
+            // And the first server's soak period had passed before the second server was evicted
             List<Takedown> takedowns = pods.takedowns();
             Instant firstIsBack = pods.back(takedowns.get(0)).orElseThrow();
             assertThat(Duration.between(firstIsBack, takedowns.get(1).at()))

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Clients log in as the users of a Secret. */
 @Tag("long")
 class UsersIT {
-    /** With characters that have a meaning in the file that ZooKeeper reads. */
+    /** Contains characters that are special in the file that ZooKeeper reads. */
     private static final String PASSWORD = "a\"b\\c d;$(e)${f}";
 
     @RegisterExtension
@@ -47,7 +47,7 @@ class UsersIT {
         }
         assertThatThrownBy(() -> SaslClient.login(address, "kafka", "wrong")).isInstanceOf(IOException.class);
 
-        // When clients have to log in, and a password is another one, then ensembled still changes the ensemble
+        // When logins are required and a password changes, then ensembled can still change the ensemble
         STAGE.secret("kafka-users", Map.of("kafka", "next", "solr", "other"));
         STAGE.awaitSettled(
                 ensemble,
@@ -59,7 +59,7 @@ class UsersIT {
         }
     }
 
-    /** Each restarted server refuses clients without a login, while the others still serve them. */
+    /** Each restarted server rejects clients without a login, while the others still serve them. */
     @Test
     void ensembledLogsInWhereServersRequireIt() throws Exception {
         EnsembleFile file = STAGE.file("solr", 3);
@@ -76,18 +76,18 @@ class UsersIT {
             solr.createPrivate("/secret", "text");
             assertThatThrownBy(() -> solr.write("/ensembled", "text"))
                     .isInstanceOf(KeeperException.NoAuthException.class);
-            // The root is open to all, so what protects the znode is its child, which only ensembled may delete
+            // The root is open to everyone, so the znode is protected by its child, which only ensembled may delete
             assertThatThrownBy(() -> solr.delete("/ensembled")).isInstanceOf(KeeperException.NotEmptyException.class);
         }
 
-        // When its password is replaced, then ensembled logs in with both until each server was restarted
+        // When ensembled's password is rotated, then it uses both passwords until each server has restarted
         STAGE.awaitSettled(
                 ensemble,
                 STAGE.push(
                         required.with("credentials: {users: true, rotation: 1}").observers(1)));
         assertThat(ensemble.pods().since(start).takedowns()).hasSize(6);
 
-        // When neither the login is required nor users are wanted, then it is all removed in one roll
+        // When both the login requirement and the users are removed, then one rolling restart applies that
         STAGE.awaitSettled(ensemble, STAGE.push(file.with("credentials: {rotation: 1}")));
     }
 }

@@ -36,7 +36,10 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** An ensemble suffers outside of a rollout: the status names the cause, its remedy helps, and the finding clears. */
+/**
+ * An ensemble has problems outside a rollout: the status names the cause, the suggested remedy helps, and the finding
+ * clears.
+ */
 @Tag("long")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class VitalSignsIT {
@@ -56,7 +59,7 @@ class VitalSignsIT {
 
     @Test
     @Order(1)
-    void loadWithMuchGarbageRaisesNothing() throws Exception {
+    void garbageHeavyLoadRaisesNoFinding() throws Exception {
         Instant end = Instant.now().plusSeconds(50);
         ZooKeeper client = LoadingClient.connect(ensemble.clientAddress());
         try {
@@ -79,7 +82,7 @@ class VitalSignsIT {
         Instant start = Instant.now();
         ZooKeeper client = LoadingClient.connect(ensemble.clientAddress());
         try {
-            // About 1 MB a second: the heap of 128 MiB would last for a minute and a half.
+            // About 1 MB per second, so the 128 MiB heap would last a minute and a half.
             String finding = awaitFinding(ensemble, VitalSign.HEAP, () -> {
                 for (int i = 0; i < 25; i++) {
                     client.create(
@@ -184,24 +187,24 @@ class VitalSignsIT {
                 .toList();
     }
 
-    /** Repeats the load twice a second until the finding is reported, and returns its message. */
-    private static String awaitFinding(Ensemble suffering, VitalSign sign, Callable<?> load) {
+    /** Repeats the load twice per second until the finding is reported, and returns its message. */
+    private static String awaitFinding(Ensemble affected, VitalSign sign, Callable<?> load) {
         Instant start = Instant.now();
         await(sign.condition())
                 .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(500))
                 .until(() -> {
                     load.call();
-                    return suffering.condition(sign.condition()).equals("True");
+                    return affected.condition(sign.condition()).equals("True");
                 });
-        String message = suffering.message(sign.condition());
+        String message = affected.message(sign.condition());
         Report.add(
                 sign.condition(),
                 List.of("- reported after " + Figures.seconds(Duration.between(start, Instant.now())), "- " + message));
         return message;
     }
 
-    /** The field of the spec with which a finding ends. */
+    /** Extracts the spec field that a finding suggests at its end. */
     private static String remedy(String finding) {
         return finding.substring(finding.indexOf("spec: {") + "spec: {".length(), finding.length() - 1);
     }

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** VolumeClaims grow under running servers, never shrink, and are deleted with their servers only where the spec asks for it. */
+/** PVCs expand under running servers, never shrink, and are deleted with their servers only if the spec says so. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class VolumeIT {
     private static final long GIB = 1L << 30;
@@ -54,16 +54,16 @@ class VolumeIT {
 
     @Test
     @Order(1)
-    void claimsGrowFirstAndTheStatefulSetIsRecreated() {
+    void pvcsExpandFirstAndTheStatefulSetIsRecreated() {
         Map<String, String> claims = volumes.uids();
         Map<String, String> pods = ensemble.pods().uids();
         String set = ensemble.statefulSet().getMetadata().getUid();
         try (RollUnderLoad load = new RollUnderLoad(ensemble.pods(), ensemble.clientAddress())) {
             load.begin();
             Instant start = Instant.now();
-            // When a larger size is wanted
+            // When a larger size is pushed
             String commit = STAGE.push(file.with("storage: {size: 2Gi}"));
-            // Then a new StatefulSet has the new size, and every claim had requested it before
+            // Then a new StatefulSet has the new size, and every PVC requested it first
             await("another StatefulSet")
                     .pollInterval(Duration.ofMillis(50))
                     .atMost(Duration.ofMinutes(2))
@@ -104,7 +104,7 @@ class VolumeIT {
             expected.add(load.leader());
             load.begin();
             Instant start = Instant.now();
-            // When a larger size is wanted, then the claims request it, and no server is restarted while the growth is
+            // When a larger size is pushed, then the PVCs request it, and no server is restarted while the expansion is
             // pending
             String commit = STAGE.push(file.with("storage: {size: 3Gi}"));
             assertThat(STAGE.awaitGate(ensemble, commit, "volume-growth")).contains(claims.keySet());
@@ -142,8 +142,8 @@ class VolumeIT {
     @Order(3)
     void volumeNeverShrinksAndTheReasonIsReported() {
         Map<String, String> pods = ensemble.pods().uids();
-        long had = volumes.requests().get(volumes.claim(0));
-        // When a smaller size is wanted, then that commit is held with a reason, and nothing changes
+        long sizeBefore = volumes.requests().get(volumes.claim(0));
+        // When a smaller size is pushed, then that commit is held with a reason, and nothing changes
         STAGE.push(file);
         await("refused").atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(
                         ensemble.status("source", "message"))
@@ -151,7 +151,7 @@ class VolumeIT {
         assertThat(ensemble.status("source", "state")).isEqualTo("Held");
         STAGE.nothingRestartsFor(Duration.ofSeconds(3), ensemble);
         assertThat(ensemble.pods().uids()).isEqualTo(pods);
-        assertThat(volumes.requests().values()).containsOnly(had);
+        assertThat(volumes.requests().values()).containsOnly(sizeBefore);
         // When the size is corrected, then the ensemble is ready
         STAGE.awaitSettled(
                 ensemble,
@@ -166,12 +166,12 @@ class VolumeIT {
             named = "ENSEMBLED_TEST_CLUSTER",
             matches = ".+",
             disabledReason = "plays the storage, whose own provisioner has to leave that to us")
-    void growthThatFailsInTheStorageIsReportedAndARevertHeals() {
+    void expansionThatFailsInTheStorageIsReportedAndARevertHeals() {
         Map<String, String> pods = ensemble.pods().uids();
         String size = ensemble.storage();
         EnsembleFile before = file.with("storage: {size: " + size + "}").maxClientConnections(64);
         try (OfflineStorage storage = new OfflineStorage(STAGE.client(), STAGE.namespace(), pods)) {
-            // Given a larger size that is wanted, and a storage that has no more space
+            // Given a larger size, and storage that has no space left
             STAGE.push(before.with("storage: {size: 50Gi}"));
             await("the claims ask for it")
                     .atMost(Duration.ofMinutes(1))
@@ -180,7 +180,7 @@ class VolumeIT {
             storage.refuse("the pool has no space left");
             // Then the storage's message is reported
             assertThat(STAGE.awaitStalled(ensemble, "VolumeGrowth")).contains("the pool has no space left");
-            // When that is reverted, then the ensemble is ready, although the claims still request the larger size
+            // When the change is reverted, then the ensemble is ready, although the PVCs still request the larger size
             STAGE.awaitSettled(ensemble, STAGE.push(before));
         }
         assertThat(ensemble.condition("Stalled")).isEqualTo("False");
@@ -191,17 +191,17 @@ class VolumeIT {
     @Test
     @Order(5)
     @Tag("long")
-    void growthThatTheClassForbidsIsReportedAndARevertHeals() {
+    void expansionThatTheClassForbidsIsReportedAndARevertHeals() {
         try (FixedStorage fixed = new FixedStorage(STAGE.client(), STAGE.namespace())) {
             EnsembleFile small = STAGE.file("phoenix", 1)
                     .with("storage: {size: 1Gi, storageClassName: %s}".formatted(fixed.className()));
             Ensemble single = STAGE.create(small);
             Map<String, String> pods = single.pods().uids();
-            // When a larger size is wanted, then the API server's message is reported
+            // When a larger size is pushed, then the API server's message is reported
             String commit =
                     STAGE.push(small.with("storage: {size: 2Gi, storageClassName: %s}".formatted(fixed.className())));
             assertThat(STAGE.awaitGate(single, commit, "refused-by-api")).contains("storageclass", "resize");
-            // When that is reverted, then the ensemble is ready
+            // When the change is reverted, then the ensemble is ready
             STAGE.awaitSettled(single, STAGE.push(small));
             assertThat(single.pods().uids()).isEqualTo(pods);
         }
@@ -210,7 +210,7 @@ class VolumeIT {
     @Test
     @Order(5)
     @Tag("long")
-    void growthAfterARestartByKubectlRestartsNoServer() {
+    void expansionAfterARestartByKubectlRestartsNoServer() {
         // Given the annotation that kubectl adds to the pod template
         EnsembleFile small = STAGE.file("storm", 1);
         Ensemble single = STAGE.create(small);
@@ -233,10 +233,10 @@ class VolumeIT {
     @Test
     @Order(6)
     void volumesAreDeletedWithScaledDownServersOnRequest() {
-        // When servers are scaled down whose volumes may be deleted
+        // When the ensemble is scaled down with the deletion policy Delete for its volumes
         EnsembleFile single = deleting().voters(1);
         STAGE.awaitSettled(ensemble, STAGE.push(single));
-        // Then their claims are deleted, and the claim of the remaining member stays
+        // Then the removed servers' PVCs are deleted, and the remaining member's PVC is kept
         await("two claims are gone").atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(volumes.uids())
                 .containsOnlyKeys(volumes.claim(0)));
     }
@@ -248,7 +248,7 @@ class VolumeIT {
         try (Ledger ledger = Ledger.open(ensemble.clientAddress())) {
             await("enough is written").until(() -> ledger.size() > 100);
             ledger.stop();
-            // Given a pod that takes long to end
+            // Given a pod that is slow to terminate
             String uid = ensemble.pods().uids().get("druid-0");
             pod().edit(pod -> finalizers(pod, "example.org/slow"));
             // When the file is removed, and the commit is reverted before the volumes are deleted
@@ -297,15 +297,15 @@ class VolumeIT {
     }
 
     /**
-     * Waits until the ensemble is to be deleted with its file, and its volumes too.
+     * Pushes a spec with which removing the file deletes the ensemble and its volumes, and waits until it has settled.
      *
-     * @param connections a new value, since a commit that changes nothing would not be reported
+     * @param connections a new value, because a commit that changes nothing would not be reported
      */
     private static EnsembleFile removable(int connections) {
         EnsembleFile removable =
                 deleting().voters(1).maxClientConnections(connections).with("deletionPolicy: Delete");
         STAGE.awaitSettled(ensemble, STAGE.push(removable));
-        // Another ensemble, since a repository without any ensemble removes nothing
+        // Adds another ensemble, because a repository without any ensembles removes nothing
         STAGE.push(STAGE.file("drill", 1));
         return removable;
     }

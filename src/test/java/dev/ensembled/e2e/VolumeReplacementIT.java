@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Servers get volumes of another class and of a smaller size, one server at a time, and no write is lost. */
+/** Servers migrate to smaller volumes of a different StorageClass, one server at a time, and no write is lost. */
 @Tag("long")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class VolumeReplacementIT {
@@ -41,37 +41,37 @@ class VolumeReplacementIT {
     @RegisterExtension
     static final Stage STAGE = new Stage("replace", "replace-volumes");
 
-    private static FixedStorage other;
+    private static FixedStorage otherClass;
     private static EnsembleFile file;
     private static Ensemble ensemble;
     private static VolumeClaims volumes;
 
     @BeforeAll
     static void create() {
-        other = new FixedStorage(STAGE.client(), STAGE.namespace());
+        otherClass = new FixedStorage(STAGE.client(), STAGE.namespace());
         file = STAGE.file("kafka", 3);
         ensemble = STAGE.createWithMovedLeader(file.with("storage: {size: 2Gi}"));
         volumes = new VolumeClaims(STAGE.client(), STAGE.namespace(), "kafka");
     }
 
     @AfterAll
-    static void leave() {
-        other.close();
+    static void deleteStorageClass() {
+        otherClass.close();
     }
 
     @Test
     @Order(1)
-    void formerVolumesAreNotDeletedUnlessTheSpecSaysSo() {
+    void oldVolumesAreNotDeletedUnlessTheSpecSaysSo() {
         Map<String, String> pods = ensemble.pods().uids();
-        List<String> former = persistentVolumes();
+        List<String> previous = persistentVolumes();
         String commit = STAGE.push(file.with(storage()));
 
         String reason = STAGE.awaitGate(ensemble, commit, "volume-replacement");
 
-        assertThat(reason).contains(former);
+        assertThat(reason).contains(previous);
         assertThat(ensemble.pods().uids()).isEqualTo(pods);
 
-        // When a person enters the command of the reason
+        // When the user runs the command in the reason
         Matcher command = COMMAND.matcher(reason);
         assertThat(command.find()).as(reason).isTrue();
         try (RollUnderLoad load = new RollUnderLoad(ensemble.pods(), ensemble.clientAddress())) {
@@ -80,7 +80,7 @@ class VolumeReplacementIT {
             STAGE.awaitSettled(ensemble, commit);
             RollFigures figures = load.end();
 
-            // A pod whose container has ended, since the disk is blank, may be replaced before it is restarted
+            // A pod whose container has exited because its disk is blank may be replaced before the container restarts
             assertThat(figures.pods().takedowns().stream().filter(Takedown::evicted))
                     .hasSize(3)
                     .allSatisfy(RollIT::evictedWhileTheOthersWereUp);
@@ -92,17 +92,18 @@ class VolumeReplacementIT {
         assertThat(volumes.requests().values()).hasSize(3).containsOnly(1L << 30);
         for (int ordinal = 0; ordinal < 3; ordinal++) {
             assertThat(volumes.of("kafka-" + ordinal).getSpec().getStorageClassName())
-                    .isEqualTo(other.className());
+                    .isEqualTo(otherClass.className());
         }
-        assertThat(former)
+        assertThat(previous)
                 .allSatisfy(
                         name -> assertThat(volume(name).getStatus().getPhase()).isEqualTo("Released"));
-        former.forEach(name -> STAGE.client().persistentVolumes().withName(name).delete());
+        previous.forEach(
+                name -> STAGE.client().persistentVolumes().withName(name).delete());
     }
 
     @Test
     @Order(2)
-    void serverWhoseClaimIsDeletedGetsAnotherVolume() {
+    void serverWhosePvcIsDeletedGetsANewVolume() {
         Instant start = Instant.now();
         String claim = volumes.claim(1);
         String before = volumes.uids().get(claim);
@@ -130,14 +131,14 @@ class VolumeReplacementIT {
         Ledger ledger = Ledger.open(ensemble.clientAddress());
         await("enough is written").until(() -> ledger.size() > 50);
 
-        // When the spec leaves the zone, then the server there cannot start where its volume is
+        // When the spec excludes the zone, then that zone's server cannot be scheduled where its volume is
         String affinity =
                 "podTemplate: {spec: {affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution:"
                         + " {nodeSelectorTerms: [{matchExpressions: [{key: topology.kubernetes.io/zone, operator: NotIn, values: ["
                         + zone + "]}]}]}}}}}";
         String commit = STAGE.push(file.with(storage()).with(affinity));
         STAGE.awaitGate(ensemble, commit, "member-unschedulable");
-        // And gets another volume when a person deletes its claim
+        // And it gets a new volume when the user deletes its PVC
         volumes.delete("data-kafka-2");
         STAGE.awaitSettled(ensemble, commit);
 
@@ -147,7 +148,7 @@ class VolumeReplacementIT {
     }
 
     private static String storage() {
-        return "storage: {size: 1Gi, storageClassName: %s, replacement: Rolling}".formatted(other.className());
+        return "storage: {size: 1Gi, storageClassName: %s, replacement: Rolling}".formatted(otherClass.className());
     }
 
     private static List<String> persistentVolumes() {

@@ -1,5 +1,2 @@
-/**
- * End-to-end scenarios on a real cluster; their evidence comes from the API and the servers only. Imports {@code
- * e2e.harness}.
- */
+/** End-to-end scenarios on a real cluster. They observe only the API and the servers. Imports {@code e2e.harness}. */
 package dev.ensembled.e2e;
