@@ -19,10 +19,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/** The packaged daemon as a process of this machine, with the JVM options of the image and the memory of its container. */
+/** Runs the packaged daemon as a local process, with the image's JVM options and its container's memory limit. */
 final class FleetDaemon implements AutoCloseable {
     private static final String MEMORY = "512m";
-    private static final int PAGES = 21;
+    private static final int SAMPLES = 21;
     private static final Pattern REQUESTS =
             Pattern.compile("(?m)^ensembled_kubernetes_requests_total\\{method=\"(\\w+)\"} ([0-9.E]+)$");
     private static final Pattern RESIDENT = Pattern.compile("(?m)^(VmRSS|VmHWM):\\s+(\\d+) kB$");
@@ -32,7 +32,7 @@ final class FleetDaemon implements AutoCloseable {
     private final int port;
     private final HttpClient http = HttpClient.newHttpClient();
 
-    /** What the daemon has used since it started. */
+    /** The resources that the daemon has used since it started. */
     record Usage(Duration cpu, long reads, long writes, int residentMiB, int mostResidentMiB) {}
 
     FleetDaemon(GitServer git, Set<String> namespaces, Path directory) {
@@ -58,9 +58,8 @@ final class FleetDaemon implements AutoCloseable {
                 .put("ENSEMBLED_GIT_CACHE", directory.resolve("cache").toString());
         command.environment().put("ENSEMBLED_NAMESPACES", String.join(",", namespaces));
         command.environment().put("ENSEMBLED_INSTALLATION", "fleet");
-        // The client certificate of KUBECONFIG suffices, but without a token, which a pod has, the client library reads
-        // its
-        // configuration again for each request.
+        // The client certificate in KUBECONFIG would suffice. But without a token, which a pod always has, the client
+        // library rereads its configuration for each request.
         command.environment().put("KUBERNETES_AUTH_TOKEN", "unused");
         Path log = directory.resolve("daemon.log");
         try {
@@ -72,7 +71,7 @@ final class FleetDaemon implements AutoCloseable {
         }
     }
 
-    /** Sends the hint by which a webhook reports a push. */
+    /** Triggers a fetch, as a webhook does after a push. */
     void hint() {
         request(HttpRequest.newBuilder(address("/api/fetch")).POST(HttpRequest.BodyPublishers.noBody()));
     }
@@ -97,7 +96,7 @@ final class FleetDaemon implements AutoCloseable {
         return process.pid();
     }
 
-    /** The size of all objects that survive a full GC, which a histogram begins with. */
+    /** The size of the live heap. A class histogram starts with a full GC. */
     long liveHeapKiB() {
         try {
             Process jcmd = new ProcessBuilder("jcmd", Long.toString(pid()), "GC.class_histogram")
@@ -114,9 +113,9 @@ final class FleetDaemon implements AutoCloseable {
         }
     }
 
-    /** The median time of the page that shows all ensembles. */
+    /** The median response time of the web UI's overview page. */
     Duration overview() {
-        return IntStream.range(0, PAGES)
+        return IntStream.range(0, SAMPLES)
                 .mapToObj(page -> {
                     long began = System.nanoTime();
                     request(HttpRequest.newBuilder(address("/")));
@@ -124,7 +123,7 @@ final class FleetDaemon implements AutoCloseable {
                 })
                 .sorted()
                 .toList()
-                .get(PAGES / 2);
+                .get(SAMPLES / 2);
     }
 
     int overviewKiB() {

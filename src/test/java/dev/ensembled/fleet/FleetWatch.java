@@ -14,13 +14,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** When the resources of the fleet reached which state, by a watch of the API. */
+/** Watches the fleet's resources, and records when each was accepted and became Ready. */
 final class FleetWatch implements AutoCloseable, ResourceEventHandler<GenericKubernetesResource> {
-    private final Map<String, Seen> ensembles = new ConcurrentHashMap<>();
+    private final Map<String, Progress> ensembles = new ConcurrentHashMap<>();
     private final SharedIndexInformer<GenericKubernetesResource> informer;
 
-    /** A resource, with the time at which its spec was seen first, and the time at which it was Ready with it; null before that. */
-    private record Seen(long generation, Instant accepted, Instant ready) {}
+    /** When a generation of a resource was first seen, and when it became Ready; {@code ready} is null until then. */
+    private record Progress(long generation, Instant accepted, Instant ready) {}
 
     FleetWatch(KubernetesClient client) {
         informer = client.genericKubernetesResources(ClusterCache.RESOURCE)
@@ -35,12 +35,12 @@ final class FleetWatch implements AutoCloseable, ResourceEventHandler<GenericKub
         var status = CanonicalJson.tree(resource.getAdditionalProperties()).path("status");
         boolean ready =
                 status.path("observedGeneration").asLong() == generation && isTrue(status.path("conditions"), "Ready");
-        ensembles.merge(id(resource), new Seen(generation, now, ready ? now : null), (before, seen) -> {
+        ensembles.merge(id(resource), new Progress(generation, now, ready ? now : null), (before, progress) -> {
             if (before.generation() != generation) {
-                return seen;
+                return progress;
             }
-            return new Seen(
-                    generation, before.accepted(), ready && before.ready() != null ? before.ready() : seen.ready());
+            return new Progress(
+                    generation, before.accepted(), ready && before.ready() != null ? before.ready() : progress.ready());
         });
     }
 
@@ -72,20 +72,23 @@ final class FleetWatch implements AutoCloseable, ResourceEventHandler<GenericKub
     long ready(Collection<String> ids, Instant since) {
         return ids.stream()
                 .map(ensembles::get)
-                .filter(seen -> seen != null && seen.accepted().isAfter(since) && seen.ready() != null)
+                .filter(progress -> progress != null && progress.accepted().isAfter(since) && progress.ready() != null)
                 .count();
     }
 
-    /** The time from a push until the first ensemble had the new spec, and until the last of them was Ready with it. */
+    /** The times from a push until the first ensemble had the new spec, and until the last one was Ready with it. */
     record Times(Duration accepted, Duration done) {}
 
     Times times(Collection<String> ids, Instant push) {
-        List<Seen> seen = ids.stream().map(ensembles::get).toList();
+        List<Progress> progress = ids.stream().map(ensembles::get).toList();
         return new Times(
                 Duration.between(
-                        push, Collections.min(seen.stream().map(Seen::accepted).toList())),
+                        push,
+                        Collections.min(
+                                progress.stream().map(Progress::accepted).toList())),
                 Duration.between(
-                        push, Collections.max(seen.stream().map(Seen::ready).toList())));
+                        push,
+                        Collections.max(progress.stream().map(Progress::ready).toList())));
     }
 
     @Override

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** Everything below the API server that this process plays: nodes, volumes, kubelets and servers. */
+/** Everything behind the API server that this process simulates: nodes, volumes, kubelets and servers. */
 record Played(PlayedNodes nodes, PlayedVolumes volumes, PlayedServers servers, PlayedKubelet kubelet)
         implements AutoCloseable {
 
@@ -18,7 +18,9 @@ record Played(PlayedNodes nodes, PlayedVolumes volumes, PlayedServers servers, P
                 new PlayedNodes(client), new PlayedVolumes(client), servers, new PlayedKubelet(client, servers));
     }
 
-    /** Repeats a request that deletes a collection, since thousands of objects take longer than one request may. */
+    /**
+     * Retries a request that deletes a collection, because deleting thousands of objects exceeds the request timeout.
+     */
     static void deleteAll(Runnable request) {
         await("the objects are deleted")
                 .atMost(Duration.ofMinutes(30))

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The servers of one ensemble, as far as their four-letter words show it: with a quorum, the running server with the highest id leads, until
- * it stops. Thread-safe.
+ * Simulates one ensemble's responses to four-letter words. Given a quorum, the running server with the highest id is
+ * elected, and leads until it stops. Thread-safe.
  *
  * @see dev.ensembled.zookeeper.ServerProbe
  */
@@ -50,8 +50,8 @@ final class PlayedEnsemble {
     }
 
     /**
-     * An election starts the time in the role of every server. The first one waits for all: a server that starts later than the others
-     * with an empty disk would have to report that as a real pod does.
+     * An election resets every server's uptime. The first election waits for all servers, because a late server with an
+     * empty disk would have to report that, as a real pod does.
      */
     private void elect() {
         boolean isFirst = epoch == 0;
@@ -66,7 +66,7 @@ final class PlayedEnsemble {
         return since.size() > voters / 2;
     }
 
-    /** What a server answers to {@code mntr}, {@code srvr} or {@code conf}. */
+    /** A server's response to {@code mntr}, {@code srvr} or {@code conf}. */
     synchronized String answer(int id, String word) {
         if (!serves(id)) {
             return NOT_SERVING;

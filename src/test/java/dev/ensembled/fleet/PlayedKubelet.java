@@ -28,13 +28,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Starts a played server for each pod on a played node, and reports the status of the pod as a kubelet does:
+ * Starts a simulated server for each pod on a simulated node, and reports the pod's status as a kubelet does:
  *
  * <ol>
- *   <li>a pod that was assigned to a node runs, and is not ready;
- *   <li>its server starts when it has a start permit, or data of an earlier pod, and a second has passed;
- *   <li>a pod is ready while its server serves;
- *   <li>a pod that is asked to leave is gone a moment later.
+ *   <li>a pod that was assigned to a node is running, but not ready;
+ *   <li>its server starts a second after it has a start permit, or an earlier pod's data;
+ *   <li>the pod is ready while its server serves;
+ *   <li>a terminating pod is gone a moment later.
  * </ol>
  */
 final class PlayedKubelet implements AutoCloseable, ResourceEventHandler<Pod> {
@@ -51,7 +51,7 @@ final class PlayedKubelet implements AutoCloseable, ResourceEventHandler<Pod> {
     private final ScheduledExecutorService work = Executors.newScheduledThreadPool(THREADS);
     private final SharedIndexInformer<Pod> informer;
 
-    /** A pod that runs, and whether it was reported as ready. */
+    /** A running pod, and whether it was reported as ready. */
     private static final class PlayedPod {
         private final Pod pod;
         private final InetAddress address;
@@ -147,7 +147,7 @@ final class PlayedKubelet implements AutoCloseable, ResourceEventHandler<Pod> {
         }
     }
 
-    /** Whether a server serves depends on the others. */
+    /** Updates all pods of an ensemble, because whether a server serves depends on the others. */
     private void reportAll(String ensemble) {
         pods.values().stream()
                 .filter(played -> played.started && played.ensemble().equals(ensemble))

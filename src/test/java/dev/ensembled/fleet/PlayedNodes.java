@@ -13,12 +13,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Nodes without a machine, which only pods of the benchmark tolerate. They report by their Leases that they are alive. */
+/** Simulated nodes, whose taint only the benchmark's pods tolerate. Renewing their Leases keeps them Ready. */
 final class PlayedNodes implements AutoCloseable {
     static final String LABEL = "ensembled.example/played";
     private static final int COUNT = 3;
     private static final int HEARTBEAT_SECONDS = 10;
-    private static final Map<String, Quantity> ROOM =
+    private static final Map<String, Quantity> CAPACITY =
             Map.of("cpu", new Quantity("100k"), "memory", new Quantity("100Ti"), "pods", new Quantity("100k"));
 
     private final KubernetesClient client;
@@ -32,7 +32,7 @@ final class PlayedNodes implements AutoCloseable {
         var unused = heartbeat.scheduleAtFixedRate(this::renew, 0, HEARTBEAT_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** What a pod needs to get to these nodes and to no other, as a part of a pod template. */
+    /** The part of a pod template that schedules a pod onto these nodes only. */
     static String podTemplate() {
         return "{spec: {nodeSelector: {%1$s: 'true'}, tolerations: [{key: %1$s, operator: Exists}]}}".formatted(LABEL);
     }
@@ -54,8 +54,8 @@ final class PlayedNodes implements AutoCloseable {
                 .addNewTaint("NoSchedule", LABEL, null, "true")
                 .endSpec()
                 .withNewStatus()
-                .withCapacity(ROOM)
-                .withAllocatable(ROOM)
+                .withCapacity(CAPACITY)
+                .withAllocatable(CAPACITY)
                 .addNewCondition()
                 .withType("Ready")
                 .withStatus("True")

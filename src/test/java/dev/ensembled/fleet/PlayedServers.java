@@ -22,9 +22,9 @@ import org.apache.zookeeper.server.ServerCnxnFactory;
 import org.apache.zookeeper.server.ZooKeeperServer;
 
 /**
- * Thousands of servers, each at an address of 127.0.0.0/8 and the port of ZooKeeper's clients, so that an address without a server refuses
- * connections. Four-letter words are answered as the {@link PlayedEnsemble} is; sessions, which the sanity test opens, reach one real server that
- * all share.
+ * Simulates thousands of servers. Each listens on ZooKeeper's client port at its own address in 127.0.0.0/8, so an
+ * address without a server refuses connections. The {@link PlayedEnsemble} answers four-letter words. Sessions, which
+ * the sanity test opens, are relayed to one real server that all share.
  */
 final class PlayedServers implements Closeable {
     private static final int PORT = 2181;
@@ -35,11 +35,11 @@ final class PlayedServers implements Closeable {
         thread.setDaemon(true);
         return thread;
     });
-    private final Map<InetAddress, Place> places = new ConcurrentHashMap<>();
+    private final Map<InetAddress, Listener> listeners = new ConcurrentHashMap<>();
     private final Set<String> hanging = ConcurrentHashMap.newKeySet();
     private final ServerCnxnFactory sessions;
 
-    private record Place(PlayedEnsemble ensemble, int id, ServerSocket socket) {}
+    private record Listener(PlayedEnsemble ensemble, int id, ServerSocket socket) {}
 
     PlayedServers(Path directory) {
         try {
@@ -56,9 +56,9 @@ final class PlayedServers implements Closeable {
 
     void start(InetAddress address, PlayedEnsemble ensemble, int id) {
         try {
-            Place place = new Place(ensemble, id, new ServerSocket(PORT, 0, address));
-            places.put(address, place);
-            threads.execute(() -> accept(place));
+            Listener listener = new Listener(ensemble, id, new ServerSocket(PORT, 0, address));
+            listeners.put(address, listener);
+            threads.execute(() -> accept(listener));
         } catch (IOException e) {
             throw new UncheckedIOException(
                     "cannot play a server at port " + PORT + " of " + address + ": end what listens there", e);
@@ -67,56 +67,56 @@ final class PlayedServers implements Closeable {
     }
 
     void stop(InetAddress address) {
-        Place place = places.remove(address);
-        if (place != null) {
-            close(place);
-            place.ensemble().stop(place.id());
+        Listener listener = listeners.remove(address);
+        if (listener != null) {
+            close(listener);
+            listener.ensemble().stop(listener.id());
         }
     }
 
-    /** From now on, the servers of this ensemble accept connections and never answer. */
+    /** Makes this ensemble's servers accept connections but never respond. */
     void hang(String ensemble) {
         hanging.add(ensemble);
     }
 
-    private void accept(Place place) {
-        while (!place.socket().isClosed()) {
+    private void accept(Listener listener) {
+        while (!listener.socket().isClosed()) {
             try {
-                Socket client = place.socket().accept();
-                threads.execute(() -> serve(place, client));
+                Socket client = listener.socket().accept();
+                threads.execute(() -> serve(listener, client));
             } catch (IOException e) {
-                return; // only close() ends it
+                return; // the socket was closed
             }
         }
     }
 
-    private static void close(Place place) {
+    private static void close(Listener listener) {
         try {
-            place.socket().close();
+            listener.socket().close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private void serve(Place place, Socket client) {
+    private void serve(Listener listener, Socket client) {
         try (client) {
             byte[] first = new byte[WORD];
             new DataInputStream(client.getInputStream()).readFully(first);
-            if (hanging.contains(place.ensemble().name())) {
+            if (hanging.contains(listener.ensemble().name())) {
                 client.getInputStream().transferTo(OutputStream.nullOutputStream());
             } else if (first[0] == 0) {
                 relay(client, first);
             } else {
                 String word = new String(first, StandardCharsets.US_ASCII);
                 client.getOutputStream()
-                        .write(place.ensemble().answer(place.id(), word).getBytes(StandardCharsets.UTF_8));
+                        .write(listener.ensemble().answer(listener.id(), word).getBytes(StandardCharsets.UTF_8));
             }
         } catch (IOException e) {
-            return; // the client has gone
+            return; // the client has disconnected
         }
     }
 
-    /** A session begins with the length of its first packet, and not with a word. */
+    /** Relays a session, which starts with the length of its first packet instead of a four-letter word. */
     private void relay(Socket client, byte[] first) throws IOException {
         try (Socket server = new Socket(InetAddress.getLoopbackAddress(), sessions.getLocalPort())) {
             server.setTcpNoDelay(true);
@@ -134,13 +134,13 @@ final class PlayedServers implements Closeable {
             OutputStream out = to.getOutputStream();
             in.transferTo(out);
         } catch (IOException e) {
-            return; // either side has ended the session
+            return; // either side has closed the session
         }
     }
 
     @Override
     public void close() {
-        places.values().forEach(PlayedServers::close);
+        listeners.values().forEach(PlayedServers::close);
         sessions.shutdown();
         threads.shutdownNow();
     }

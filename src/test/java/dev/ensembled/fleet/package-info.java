@@ -1,5 +1,5 @@
 /**
- * A benchmark of one daemon with many ensembles: real API objects and controllers in a cluster, while this process plays the kubelets, the
- * volumes and the ZooKeeper servers. Imports the harness of the end-to-end suite.
+ * A benchmark of one daemon with many ensembles. The API objects and controllers are real, while this process simulates
+ * the kubelets, the volumes and the ZooKeeper servers. Imports the end-to-end harness.
  */
 package dev.ensembled.fleet;

@@ -2,7 +2,7 @@ package dev.ensembled.fuzz;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Counts the inputs of one fuzz target, and which of them were refused. */
+/** Counts the inputs of one fuzz target, and how many of them were rejected. */
 public final class FuzzCount {
     private static final AtomicLong INPUTS = new AtomicLong();
     private static final AtomicLong REFUSED = new AtomicLong();

@@ -22,11 +22,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Runs each fuzz target with the inputs in test/resources, and with what random changes make of them (docs/testing.md). */
+/** Runs each fuzz target with the inputs in test/resources, and with random mutations of them (docs/testing.md). */
 @Tag("integration")
 class FuzzTargetsTest {
-    private static final int CHANGES = 500;
-    private static final int LARGEST_CHANGE = 32;
+    private static final int MUTATIONS = 500;
+    private static final int MAX_MUTATION_BYTES = 32;
     private static final int SECONDS = Integer.getInteger("fuzz.seconds", 60);
     private static final Path OUTPUT = Path.of("..", "target", "fuzz");
     private static final Pattern COUNTS = Pattern.compile("fuzz inputs=(\\d+) refused=(\\d+)");
@@ -71,14 +71,14 @@ class FuzzTargetsTest {
 
     @ParameterizedTest
     @EnumSource
-    void noChangeOfAKnownInputBreaksTheTarget(Target target) throws IOException {
+    void noMutationOfAKnownInputBreaksTheTarget(Target target) throws IOException {
         List<byte[]> known = target.inputs();
         Random random = new Random(1);
         long inputs = FuzzCount.inputs();
         long refused = FuzzCount.refusedInputs();
 
         known.forEach(target::test);
-        for (int change = 0; change < CHANGES; change++) {
+        for (int change = 0; change < MUTATIONS; change++) {
             byte[] input = known.get(random.nextInt(known.size()));
             target.test(changed(input, known.get(random.nextInt(known.size())), random));
         }
@@ -86,14 +86,14 @@ class FuzzTargetsTest {
         assertCounts(FuzzCount.inputs() - inputs, FuzzCount.refusedInputs() - refused);
     }
 
-    /** Replaces a few bytes by a few bytes of another input; there may be none of either. */
+    /** Replaces a few bytes with a few bytes of another input; either range may be empty. */
     private static byte[] changed(byte[] input, byte[] other, Random random) {
         int start = random.nextInt(input.length + 1);
-        int end = Math.min(input.length, start + random.nextInt(LARGEST_CHANGE));
+        int end = Math.min(input.length, start + random.nextInt(MAX_MUTATION_BYTES));
         int from = random.nextInt(other.length + 1);
         ByteArrayOutputStream changed = new ByteArrayOutputStream();
         changed.write(input, 0, start);
-        changed.write(other, from, Math.min(other.length - from, random.nextInt(LARGEST_CHANGE)));
+        changed.write(other, from, Math.min(other.length - from, random.nextInt(MAX_MUTATION_BYTES)));
         changed.write(input, end, input.length - end);
         return changed.toByteArray();
     }
@@ -151,7 +151,7 @@ class FuzzTargetsTest {
                 target.corpus.toString());
     }
 
-    /** The part of the log that describes what was found. */
+    /** The part of the log that describes the finding. */
     private static String finding(String log) {
         int start = Math.max(log.indexOf("== Java Exception"), log.indexOf("== libFuzzer"));
         return log.substring(Math.max(0, start));

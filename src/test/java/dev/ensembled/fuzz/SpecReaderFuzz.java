@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Files of a commit. Any content gives a parsed commit; an accepted ensemble has no violations when it is read again from
- * what would be stored, and violations name their location and fit into one line.
+ * Fuzzes the files of a commit. Any content must yield a parsed commit. An accepted ensemble must still be valid in its
+ * stored form, and each violation must have a location and fit on one line.
  */
 public final class SpecReaderFuzz {
     private static final SpecReader SPECS = new SpecReader("default", Set.of());
@@ -23,7 +23,7 @@ public final class SpecReaderFuzz {
 
     private SpecReaderFuzz() {}
 
-    /** The input is the content of a file; the second half of the input is also that of another file. */
+    /** The input is the content of one file, and its second half is the content of another. */
     public static void fuzzerTestOneInput(byte[] input) {
         List<SourceFile> files = List.of(
                 SourceFile.of("a.yaml", input),
@@ -34,7 +34,7 @@ public final class SpecReaderFuzz {
         }
         ParsedCommit parsed = complete.parsed();
         parsed.violations().forEach(SpecReaderFuzz::check);
-        parsed.ensembles().forEach(one -> check(one, parsed));
+        parsed.ensembles().forEach(ensemble -> check(ensemble, parsed));
         GONE.in(SearchedFile.of("c.txt", input)).ifPresent(SpecReaderFuzz::check);
         if (parsed.ensembles().isEmpty()) {
             FuzzCount.refused();
@@ -54,8 +54,8 @@ public final class SpecReaderFuzz {
         require(stored.isEmpty(), "accepted, but not valid as it would be stored: " + stored);
     }
 
-    private static void require(boolean holds, String what) {
-        if (!holds) {
+    private static void require(boolean condition, String what) {
+        if (!condition) {
             throw new AssertionError(what);
         }
     }
