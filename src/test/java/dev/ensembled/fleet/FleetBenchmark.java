@@ -80,8 +80,8 @@ class FleetBenchmark {
             print("the daemon is process %d, and its log is in %s", daemon.pid(), directory);
             awaitReady(daemon, watch, ids, begin);
             print("%d ensembles created in %.1f s", ENSEMBLES, seconds(Duration.between(begin, Instant.now())));
-            settled(daemon);
-            if (ENSEMBLES > 1) {
+            printCost(new FleetDaemon.Usage(Duration.ZERO, 0, 0, 0, 0), daemon.usage(), ENSEMBLES);
+ settled(daemon); if (ENSEMBLES > 1) {
                 played.servers().hang(ids.get(ENSEMBLES - 1));
             }
             int responding = Math.max(1, ENSEMBLES - 1);
@@ -182,13 +182,24 @@ class FleetBenchmark {
         connections++;
         write(some);
         repository.push("Change " + some.size());
-        Instant push = Instant.now();
+        FleetDaemon.Usage before = daemon.usage();
+ Instant push = Instant.now();
         daemon.hint();
         awaitReady(daemon, watch, some, push);
         FleetWatch.Times times = watch.times(some, push);
         print(
                 "push to %d: the first accepted after %.2f s, the last done after %.1f s",
                 some.size(), seconds(times.accepted()), seconds(times.done()));
+        printCost(before, daemon.usage(), some.size());
+    }
+
+    /** Unlike the elapsed time, these figures hardly depend on what else the machine does. */
+    private static void printCost(FleetDaemon.Usage before, FleetDaemon.Usage after, int ensembles) {
+        print(
+                "per ensemble: %d reads, %d writes, %.2f s of the daemon's CPU",
+                (after.reads() - before.reads()) / ensembles,
+                (after.writes() - before.writes()) / ensembles,
+                seconds(after.cpu().minus(before.cpu())) / ensembles);
     }
 
     private static double seconds(Duration time) {

@@ -182,14 +182,14 @@ final class Resources {
     void replaceSpec(GenericKubernetesResource read, Object spec) {
         ObjectNode replace = operation("replace", "/spec");
         replace.set("value", client.getKubernetesSerialization().convertValue(spec, ObjectNode.class));
-        patch(read, handle(ResourceReader.id(read)), FIELD_MANAGER, replace);
+        patch(read, handle(read), FIELD_MANAGER, replace);
     }
 
     /** Replaces the whole status, if the resource is unchanged since it was read, and returns the stored resource. */
     GenericKubernetesResource replaceStatus(GenericKubernetesResource read, ObjectNode status) {
         ObjectNode add = operation("add", "/status");
         add.set("value", status);
-        return patch(read, handle(ResourceReader.id(read)).subresource("status"), RecentWrites.FIELD_MANAGER, add);
+        return patch(read, handle(read).subresource("status"), RecentWrites.FIELD_MANAGER, add);
     }
 
     /**
@@ -215,7 +215,7 @@ final class Resources {
     GenericKubernetesResource patchMetadata(GenericKubernetesResource read, Map<String, ?> metadata) {
         Map<String, Object> merged = new TreeMap<>(metadata);
         merged.putAll(Precondition.metadata(read));
-        return wrote(handle(ResourceReader.id(read))
+        return wrote(handle(read)
                 .patch(
                         new PatchContext.Builder()
                                 .withPatchType(PatchType.JSON_MERGE)
@@ -236,6 +236,13 @@ final class Resources {
 
     private static ObjectNode operation(String name, String path) {
         return JsonNodeFactory.instance.objectNode().put("op", name).put("path", path);
+    }
+
+    /** The client reads a resource before it patches it by name, which a handle on the object avoids. */
+    private Resource<GenericKubernetesResource> handle(GenericKubernetesResource read) {
+        return client.genericKubernetesResources(ClusterCache.RESOURCE)
+                .inNamespace(read.getMetadata().getNamespace())
+                .resource(read);
     }
 
     private Resource<GenericKubernetesResource> handle(EnsembleId id) {

@@ -1,4 +1,5 @@
 package dev.ensembled.reconciler.desired;
+import java.util.concurrent.ConcurrentHashMap;
 
 import dev.ensembled.reconciler.desired.ServerConfig.Layout;
 import dev.ensembled.reconciler.observed.Membership;
@@ -30,17 +31,20 @@ record ServerFiles(SortedMap<String, String> texts) {
     private static final List<String> RESOURCES =
             List.of("start.sh", "start-disk.sh", "start-purge.sh", "start-server.sh", "ready.sh", "logback.xml");
 
-    static ServerFiles of(Desired desired, ServerTls tls, SaslUsers users) {
+    /** Manifests are rendered many times in each rollout. */
+ private static final Map<String, String> SCRIPTS = new ConcurrentHashMap<>();
+
+ static ServerFiles of(Desired desired, ServerTls tls, SaslUsers users) {
         ObjectNames names = ObjectNames.of(desired);
         ServerConfig config = ServerConfig.of(desired, layout(names, tls, users));
         SortedMap<String, String> texts = new TreeMap<>();
         texts.put("zoo.cfg", config.zooCfg());
         names.adopted().ifPresent(adopted -> texts.put(ADOPTED_MEMBERSHIP, membership(adopted, names)));
         for (String name : RESOURCES) {
-            texts.put(name, resource(name));
+            texts.put(name, SCRIPTS.computeIfAbsent(name, ServerFiles::resource));
         }
         if (tls.isUsed()) {
-            texts.put(START_TLS, resource(START_TLS));
+            texts.put(START_TLS, SCRIPTS.computeIfAbsent(START_TLS, ServerFiles::resource));
         }
         return new ServerFiles(texts);
     }
