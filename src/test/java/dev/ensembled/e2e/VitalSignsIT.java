@@ -171,7 +171,8 @@ class VitalSignsIT {
 
         STAGE.secret("kafka-quorum-tls", authority.issue());
         STAGE.awaitSettled(encrypted, encrypted.status("source", "commit"));
-        assertThat(encrypted.condition("CertificateExpiring")).isEmpty();
+        // The finding stays until every server must have read the new certificate.
+        await().atMost(TIMEOUT).until(() -> encrypted.condition("CertificateExpiring"), String::isEmpty);
     }
 
     @Test

@@ -81,7 +81,8 @@ class FleetBenchmark {
             awaitReady(daemon, watch, ids, begin);
             print("%d ensembles created in %.1f s", ENSEMBLES, seconds(Duration.between(begin, Instant.now())));
             printCost(new FleetDaemon.Usage(Duration.ZERO, 0, 0, 0, 0), daemon.usage(), ENSEMBLES);
- settled(daemon); if (ENSEMBLES > 1) {
+            settled(daemon);
+            if (ENSEMBLES > 1) {
                 played.servers().hang(ids.get(ENSEMBLES - 1));
             }
             int responding = Math.max(1, ENSEMBLES - 1);
@@ -183,7 +184,7 @@ class FleetBenchmark {
         write(some);
         repository.push("Change " + some.size());
         FleetDaemon.Usage before = daemon.usage();
- Instant push = Instant.now();
+        Instant push = Instant.now();
         daemon.hint();
         awaitReady(daemon, watch, some, push);
         FleetWatch.Times times = watch.times(some, push);

@@ -1,5 +1,4 @@
 package dev.ensembled.reconciler.desired;
-import java.util.concurrent.ConcurrentHashMap;
 
 import dev.ensembled.reconciler.desired.ServerConfig.Layout;
 import dev.ensembled.reconciler.observed.Membership;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The files that an ensemble's servers get on Kubernetes, by name. They form one immutable ConfigMap that is named
@@ -32,9 +32,9 @@ record ServerFiles(SortedMap<String, String> texts) {
             List.of("start.sh", "start-disk.sh", "start-purge.sh", "start-server.sh", "ready.sh", "logback.xml");
 
     /** Manifests are rendered many times in each rollout. */
- private static final Map<String, String> SCRIPTS = new ConcurrentHashMap<>();
+    private static final Map<String, String> SCRIPTS = new ConcurrentHashMap<>();
 
- static ServerFiles of(Desired desired, ServerTls tls, SaslUsers users) {
+    static ServerFiles of(Desired desired, ServerTls tls, SaslUsers users) {
         ObjectNames names = ObjectNames.of(desired);
         ServerConfig config = ServerConfig.of(desired, layout(names, tls, users));
         SortedMap<String, String> texts = new TreeMap<>();
