@@ -61,7 +61,7 @@ public final class ClusterEnsembles implements Ensembles {
             List<EnsembleResource> found = new ArrayList<>();
             read(path)
                     .orElseThrow(() -> new TargetException(
-                            scope.description() + " has no definition of ZooKeeperEnsemble: install ensembled there"
+                            scope.description() + " does not have the ZooKeeperEnsemble CRD: install ensembled there"
                                     + " (kubectl apply -f k8s/base/crd.yaml), or choose another cluster with --context",
                             null))
                     .path("items")
@@ -176,7 +176,7 @@ public final class ClusterEnsembles implements Ensembles {
             case 401 -> "Log in again, or choose another context with --context";
             case 403 ->
                 "Ask for RBAC permission to get, list and patch zookeeperensembles there, and to get configmaps";
-            case 404, 409, 422 -> "It was replaced meanwhile: run the command again";
+            case 404, 409, 422 -> "The resource was replaced in the meantime: run the command again";
             default ->
                 "Check the connection, or choose another cluster with --context or --kubeconfig, or the local"
                         + " daemon with --local";

@@ -120,7 +120,7 @@ public record ClusterLogins(KubernetesClient daemon) implements Logins {
                 if (e.getCode() == HttpURLConnection.HTTP_UNAUTHORIZED) {
                     return false;
                 }
-                throw unavailable("say what you may do", e);
+                throw unavailable("check your permissions", e);
             }
         }
 

@@ -58,7 +58,7 @@ public record EnsembleResource(EnsembleId id, JsonNode resource, EnsembleStatus 
         } catch (JsonProcessingException e) {
             throw new TargetException(
                     "the status of ensemble " + id + " cannot be read (" + SafeText.of(e.getOriginalMessage())
-                            + "): use the version of the command that the daemon has",
+                            + "): use the same version of the CLI as the daemon",
                     e);
         }
     }
@@ -105,7 +105,7 @@ public record EnsembleResource(EnsembleId id, JsonNode resource, EnsembleStatus 
                                         + (backupSpec().isEmpty()
                                                 ? ": the spec asks for none, push \"backup: {}\" first"
                                                 : "")
-                                : "the oldest backup of " + id + " is of "
+                                : "the oldest backup of " + id + " is from "
                                         + SafeText.of(all.get(0).time()),
                         null));
     }

@@ -163,7 +163,7 @@ public record RolloutRequests(Ensembles ensembles, Clock clock) {
         EnsembleStatus status = ensemble.status();
         Summary summary = Summary.of(ensemble);
         if (status.memory().wantedData().isPresent()) {
-            throw rejected("a restore of " + ensemble.id() + " is in progress: wait for its end"
+            throw rejected("a restore of " + ensemble.id() + " is in progress: wait until it finishes"
                     + (status.memory().canCancel() ? ", or use --cancel" : ""));
         }
         if (summary.gate().filter(Gate.DATA_LOST::equals).isPresent()) {
@@ -202,7 +202,7 @@ public record RolloutRequests(Ensembles ensembles, Clock clock) {
     public static String tooLate(EnsembleResource ensemble) {
         return "the restore of " + ensemble.id() + " cannot be cancelled, since it may have written a volume. "
                 + (ensemble.status().wasBootstrapped()
-                        ? "Choose another backup with --backup, or roll back when it has ended"
+                        ? "Choose another backup with --backup, or roll back after it finishes"
                         : "Change or remove spec.restore instead");
     }
 
@@ -211,7 +211,7 @@ public record RolloutRequests(Ensembles ensembles, Clock clock) {
         Summary summary = Summary.of(ensemble);
         Memory memory = ensemble.status().memory();
         if (memory.rollingBack().isPresent() && memory.canCancel()) {
-            throw rejected("a rollback of " + ensemble.id() + " is in progress: wait for its end, or use --cancel");
+            throw rejected("a rollback of " + ensemble.id() + " is in progress: wait until it finishes, or use --cancel");
         }
         if (summary.gate().filter(RESTORABLE_GATES::contains).isPresent()
                 || !stranded(ensemble).isEmpty()) {
@@ -226,7 +226,7 @@ public record RolloutRequests(Ensembles ensembles, Clock clock) {
         } else {
             throw rejected(ensemble.id() + " has not lost its data: it is \"" + summary.title()
                     + "\". To replace all of its data with a backup, use --roll-back " + ensemble.id()
-                    + "; to bring back a part, use --path; a new ensemble begins with a backup by"
+                    + "; to bring back a part, use --path; to restore a new ensemble from a backup, set"
                     + " spec.restore");
         }
     }

@@ -68,12 +68,12 @@ public record Summary(State state, Optional<Gate> gate, String reason, String si
         Optional<Condition> ready = ensemble.status().condition("Ready");
         if (ready.isEmpty()) {
             return pending(
-                    "the daemon has not reported yet; if that lasts, check that it runs, and that it serves this namespace"
+                    "the daemon has not reported yet; if this persists, check that it runs, and that it serves this namespace"
                             + " (ENSEMBLED_NAMESPACES)");
         }
         if (!Objects.equals(ensemble.status().observedGeneration(), ensemble.generation())) {
             return pending("the daemon has not reported on generation " + ensemble.generation()
-                    + " of the spec yet; if that lasts, check that it runs");
+                    + " of the spec yet; if this persists, check that it runs");
         }
         return reported(ensemble, ready.get());
     }

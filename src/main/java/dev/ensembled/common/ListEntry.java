@@ -109,7 +109,7 @@ public record ListEntry(ListFile file, Mapping fields) {
             if (!(node instanceof Sequence list) || list.items().isEmpty()) {
                 throw invalid(
                         node.location(),
-                        field + " is no list with values; expected a list of strings, or no such field");
+                        field + " is not a non-empty list; expected a list of strings, or no such field");
             }
             for (YamlNode item : list.items()) {
                 if (!(item instanceof Scalar scalar && scalar.kind() == ScalarKind.STRING)) {

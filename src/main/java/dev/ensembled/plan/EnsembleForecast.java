@@ -131,7 +131,7 @@ public final class EnsembleForecast {
 
             @Override
             public EvictionTrial visit(Outcome.SanityTestFailed failed) {
-                throw new IllegalStateException("an eviction is no sanity test");
+                throw new IllegalStateException("an eviction cannot fail a sanity test");
             }
 
             @Override
@@ -148,6 +148,6 @@ public final class EnsembleForecast {
                 .map(Budget::name)
                 .sorted()
                 .collect(Collectors.joining(", "));
-        return names.isEmpty() ? "" : " Budgets of this pod: " + names;
+        return names.isEmpty() ? "" : " PDBs of this pod: " + names;
     }
 }

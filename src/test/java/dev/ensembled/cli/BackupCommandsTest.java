@@ -213,7 +213,7 @@ class BackupCommandsTest {
         run("restore", "--backup", "2026-12-24 03:59:59+01:00", "--no-wait");
         assertThat(requests().restore().orElseThrow()).startsWith("2026-12-23T03:00:00Z,20");
         assertThat(run("restore", "--backup", "2020-01-01T00:00:00Z").err())
-                .contains("the oldest backup of streaming/kafka is of 2026-12-23T03:00:00Z");
+                .contains("the oldest backup of streaming/kafka is from 2026-12-23T03:00:00Z");
         run("restore", "--backup", "20261224T030000Z.snapshot.gz", "--no-wait");
         assertThat(requests().restore().orElseThrow()).startsWith("2026-12-24T03:00:00Z,20");
         assertThat(run("restore").code()).isEqualTo(2);

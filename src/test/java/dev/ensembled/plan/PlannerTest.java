@@ -259,7 +259,7 @@ class PlannerTest {
                 .anySatisfy(note -> assertThat(note).contains("kafka.yaml:3:18: metadata.name: a Service of this name"))
                 .last()
                 .asString()
-                .contains("kafka.yaml:11:10: spec.image: the tag latest can name another version");
+                .contains("kafka.yaml:11:10: spec.image: the tag latest can point to a different version");
         accept(changed);
         assertThat(kafka(plan(file("kafka.yaml", changed))).notes()).isEmpty();
     }

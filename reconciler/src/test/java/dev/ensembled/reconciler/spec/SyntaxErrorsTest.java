@@ -40,7 +40,7 @@ class SyntaxErrorsTest {
                         "settle: 5s",
                         "windows:\n    -cron: 0 2 * * *\n     duration: 2h",
                         "13:6: spec.rollout: not valid YAML: a space is missing after \"-\""),
-                arguments("5s", "[5s]]", "12:17: spec.rollout: not valid YAML: this bracket closes nothing: remove it"),
+                arguments("5s", "[5s]]", "12:17: spec.rollout: not valid YAML: this bracket has no opening bracket: remove it"),
                 arguments("config:", "config", "8:3: spec: not valid YAML: neither a field"),
                 arguments(
                         "voters: 3",
@@ -62,28 +62,28 @@ class SyntaxErrorsTest {
                         "maxClientCnxns: ",
                         "maxClientCnxns:\t",
                         "9:20: spec.config.maxClientCnxns: not valid YAML: a tab"),
-                arguments("  voters", "\tvoters", "7:1: spec: not valid YAML: a tab cannot stand here: use spaces"),
+                arguments("  voters", "\tvoters", "7:1: spec: not valid YAML: a tab is not allowed here: use spaces"),
                 arguments(
                         "  voters: 3\n",
                         "<<<<<<< HEAD\n  voters: 3\n=======\n  voters: 5\n>>>>>>> branch\n",
-                        "7:1: spec: not valid YAML: this line marks a conflict of a merge"),
-                arguments("  config", "=======\n  config", "8:1: spec: not valid YAML: this line marks a conflict"),
-                arguments("  voters", " voters", "7:2: not valid YAML: the indentation is that of no line above"),
+                        "7:1: spec: not valid YAML: this line is a merge conflict marker"),
+                arguments("  config", "=======\n  config", "8:1: spec: not valid YAML: this line is a merge conflict marker"),
+                arguments("  voters", " voters", "7:2: not valid YAML: the indentation does not match any line above"),
                 arguments(
                         "  rollout",
                         "  jvm:\n    options:\n    - -XX:+UseG1GC\n   - -Xss1m\n  rollout",
-                        "14:4: spec: not valid YAML: the indentation is that of no line above"),
+                        "14:4: spec: not valid YAML: the indentation does not match any line above"),
                 arguments("  voters", "    voters", "7:11: spec: not valid YAML: this line continues the text"),
                 arguments(
                         "3.9.5",
                         "\"3.9.5",
-                        "6:12: spec.version: not valid YAML: the quote that begins here has no end"),
+                        "6:12: spec.version: not valid YAML: the quote that begins here is never closed"),
                 arguments(
                         "3.9.5\n",
                         "\"3.9.5\n  image: \"a\"\n",
                         "6:12: spec: not valid YAML: the quote that begins here ends"),
                 arguments(
-                        "5s", "'it's'", "12:17: spec.rollout: not valid YAML: there is text behind the closing quote"),
+                        "5s", "'it's'", "12:17: spec.rollout: not valid YAML: there is text after the closing quote"),
                 arguments("5s", "[5s", "12:13: spec.rollout.settle[1]: not valid YAML: the bracket that opens here"),
                 arguments(
                         "5s",

@@ -411,8 +411,8 @@ class ViolationsTest {
                         "8:31: spec.config.serverCnxnFactory: only NettyServerCnxnFactory has TLS"),
                 arguments(
                         "tls: {client: {}}\nconfig: {admin.enableServer: true, admin.forceHttps: true}",
-                        "8:56: spec.config.admin.forceHttps: the AdminServer uses the certificate that servers have for each"
-                                + " other: set spec.tls.quorum to true, or remove this key"),
+                        "8:56: spec.config.admin.forceHttps: the AdminServer uses the quorum certificate"
+                                + ": set spec.tls.quorum to true, or remove this key"),
                 arguments(
                         "tls: {client: {authentication: need}}",
                         "spec.tls.client.authentication: must be Need or None or Want"),
@@ -689,7 +689,7 @@ class ViolationsTest {
                 arguments(
                         valid.replace("voters: 3", "? [a] : 3, voters: 3"),
                         "4:26: spec: a key must be a scalar, not a list"),
-                arguments(valid + "\t- x\n", "not valid YAML: a tab cannot stand here: use spaces"),
+                arguments(valid + "\t- x\n", "not valid YAML: a tab is not allowed here: use spaces"),
                 arguments(valid.replace("kafka", "ka\u0007fka"), "3:20: the character U+0007 is not allowed in YAML"));
     }
 
@@ -776,7 +776,7 @@ class ViolationsTest {
                         "storage: {deletionPolicy: Delete}",
                         ":7:29: spec.storage.deletionPolicy: the volumes of removed members are deleted on scale down"),
                 // fields without a value that would protect something
-                arguments("backup:", ":7:10: spec.backup: has no value and no effect: there are no backups. {} makes"),
+                arguments("backup:", ":7:10: spec.backup: has no value and no effect: there are no backups. {} takes"),
                 arguments(
                         "backup: {cron: '0 3 1 * 1'}", "spec.backup.cron: begins on each day 1 of the month, and also"),
                 arguments(
@@ -807,14 +807,14 @@ class ViolationsTest {
                         "budget: {maxUnavailable: 0}",
                         "spec.budget.maxUnavailable: no server can be restarted with 0: a change that needs it waits"),
                 // images that change without a change of the spec
-                arguments("image: zookeeper", ":7:10: spec.image: the tag latest can name another version at any time"),
-                arguments("image: example:5000/a/zookeeper", "spec.image: the tag latest can name another version"),
-                arguments("image: zookeeper:latest", "spec.image: the tag latest can name another version"),
-                arguments("image: zookeeper:3.9", "spec.image: the tag 3.9 can name another version"),
-                arguments("image: zookeeper:3.9-jre-17", "spec.image: the tag 3.9-jre-17 can name another version"),
+                arguments("image: zookeeper", ":7:10: spec.image: the tag latest can point to a different version at any time"),
+                arguments("image: example:5000/a/zookeeper", "spec.image: the tag latest can point to a different version"),
+                arguments("image: zookeeper:latest", "spec.image: the tag latest can point to a different version"),
+                arguments("image: zookeeper:3.9", "spec.image: the tag 3.9 can point to a different version"),
+                arguments("image: zookeeper:3.9-jre-17", "spec.image: the tag 3.9-jre-17 can point to a different version"),
                 arguments(
                         "podTemplate: {spec: {containers: [{name: a, image: fluent/fluent-bit}]}}",
-                        "spec.podTemplate.spec.containers[0].image: the tag latest can name another version"),
+                        "spec.podTemplate.spec.containers[0].image: the tag latest can point to a different version"),
                 arguments(
                         "jvm: {options: [-Dzookeeper.console.threshold=LOUD]}",
                         "spec.jvm.options[0]: is not a level of the log, which becomes DEBUG: use TRACE"),
@@ -839,15 +839,15 @@ class ViolationsTest {
                         "no node has the label topology.kubernetes.io/zones: did you mean topology.kubernetes.io/zone?"),
                 arguments(
                         "podTemplate: {spec: {topologySpreadConstraints: [{maxSkew: 1, topologyKey: zone}]}}",
-                        "spec.podTemplate.spec.topologySpreadConstraints[0].topologyKey: Kubernetes gives nodes no label"
+                        "spec.podTemplate.spec.topologySpreadConstraints[0].topologyKey: Kubernetes does not set the node label"
                                 + " zone: did you mean topology.kubernetes.io/zone?"),
                 arguments(
                         "podTemplate: {spec: {affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution:"
                                 + " {nodeSelectorTerms: [{matchExpressions: [{key: region, operator: Exists}]}]}}}}}",
-                        "matchExpressions[0].key: Kubernetes gives nodes no label region: did you mean topology."),
+                        "matchExpressions[0].key: Kubernetes does not set the node label region: did you mean topology."),
                 arguments(
                         "podTemplate: {spec: {nodeSelector: {hostname: a}}}",
-                        "nodeSelector.hostname: Kubernetes gives nodes no label hostname: did you mean kubernetes.io/"),
+                        "nodeSelector.hostname: Kubernetes does not set the node label hostname: did you mean kubernetes.io/"),
                 arguments(
                         "podTemplate: {spec: {topologySpreadConstraints: [{maxSkew: 1, topologyKey: rack, labelSelector:"
                                 + " {matchLabels: {app: zookeeper}}}]}}",

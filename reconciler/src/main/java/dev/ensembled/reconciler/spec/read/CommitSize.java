@@ -59,7 +59,7 @@ public final class CommitSize {
         if (ensembles > CommitReader.MAX_ENSEMBLES
                 || characters(file -> ensemblePaths.contains(file.path())) > CommitReader.MAX_SPEC_CHARACTERS) {
             return Optional.of(violation("the daemon accepts no commit with " + CommitReader.LIMITS
-                    + ": divide them among several repositories or directories, each with a daemon of its own"));
+                    + ": divide them among several repositories or directories, each with its own daemon"));
         }
         return directory
                 .filter(common -> exceedsLimits(file -> file.path().startsWith(common)))

@@ -19,7 +19,7 @@ public final class EmptyFieldRule implements SpecRule {
     /** Maps a spec path to the consequence of leaving that field empty. */
     private static final Map<String, String> EFFECTS = Map.ofEntries(
             entry("metrics", "{} turns metrics on"),
-            entry("backup", "there are no backups. {} makes one each day"),
+            entry("backup", "there are no backups. {} takes a daily backup"),
             entry("restore", "a new ensemble begins empty. {} begins with its latest backup"),
             entry("restore.backup", "the newest backup is taken. Write latest, or a time"),
             entry("restore.ensemble", "a backup of this ensemble is taken"),
@@ -28,9 +28,9 @@ public final class EmptyFieldRule implements SpecRule {
             entry("backup.timeZone", "the schedule is in UTC"),
             entry("backup.keep", "the default retention deletes old backups"),
             entry("backup.destination", "backups go to the destination default"),
-            entry("networkPolicy", "there is no NetworkPolicy, and every client may connect. {} makes one"),
-            entry("networkPolicy.clients", "every client may connect. List those that may"),
-            entry("networkPolicy.metrics", "everything may read the metrics. List what may"),
+            entry("networkPolicy", "there is no NetworkPolicy, and every client may connect. {} creates one"),
+            entry("networkPolicy.clients", "every client may connect. List the allowed clients"),
+            entry("networkPolicy.metrics", "every client may read the metrics. List the allowed clients"),
             entry("tls", NO_TLS),
             entry("tls.quorum", NO_TLS),
             entry("tls.client", "{} turns it on"),

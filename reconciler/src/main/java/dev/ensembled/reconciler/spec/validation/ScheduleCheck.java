@@ -64,7 +64,7 @@ record ScheduleCheck(String verb, Findings findings) {
         Matcher zone = ZONE_PREFIX.matcher(text);
         Matcher clock = CLOCK.matcher(text);
         if (zone.matches()) {
-            return Optional.of("the time zone has a field of its own: write timeZone: " + zone.group(1)
+            return Optional.of("the time zone is a separate field: write timeZone: " + zone.group(1)
                     + ", and cron: \"" + zone.group(2) + "\"");
         }
         if (clock.matches()) {

@@ -26,7 +26,7 @@ public final class TlsRule implements SpecRule {
                     .ifPresent(enabled -> findings.violation(
                             enabled.location(),
                             "spec.config." + key,
-                            "the AdminServer uses the certificate that servers have for each other: set spec.tls.quorum to"
+                            "the AdminServer uses the quorum certificate: set spec.tls.quorum to"
                                     + " true, or remove this key")));
         }
     }

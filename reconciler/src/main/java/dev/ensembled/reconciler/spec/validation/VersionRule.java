@@ -77,7 +77,7 @@ public final class VersionRule implements SpecRule {
                     image.location(),
                     path,
                     "the tag " + tag
-                            + " can name another version at any time, which a restarted server would then run. Use"
+                            + " can point to a different version at any time, which a restarted server would then run. Use"
                             + " the tag of a full version, or a digest");
         }
     }

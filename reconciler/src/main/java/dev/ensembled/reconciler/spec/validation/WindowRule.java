@@ -35,7 +35,7 @@ public final class WindowRule implements SpecRule {
             findings.violation(
                     written.location(),
                     path,
-                    "must be longer than 0: a window that never opens holds every rollout. To hold rollouts, set paused");
+                    "must be longer than 0: a window that never opens blocks every rollout. To block rollouts, set paused");
         } else if (duration.get().compareTo(MAX_DURATION) > 0) {
             findings.violation(
                     written.location(),

@@ -36,9 +36,9 @@ final class SyntaxError {
 
     /** Explanations for the parser's messages. The first match wins. */
     private static final List<Cause> CAUSES = List.of(
-            new Cause("quoted scalar", "end of stream", true, "the quote that begins here has no end"),
+            new Cause("quoted scalar", "end of stream", true, "the quote that begins here is never closed"),
             new Cause("", "escape", false, "a backslash in double quotes begins an escape: use single quotes"),
-            new Cause("", "(TAB)", false, "a tab cannot stand here: use spaces"),
+            new Cause("", "(TAB)", false, "a tab is not allowed here: use spaces"),
             new Cause("alias", "", true, "text that begins with * must be in quotes"),
             new Cause("", "cannot start any token", false, "text that begins with this character must be in quotes"),
             new Cause("simple key", "", true, "neither a field (\"name: value\") nor an item of a list (\"- value\")"),
@@ -46,12 +46,12 @@ final class SyntaxError {
                     "",
                     "are not allowed here",
                     false,
-                    "a list begins on a line of its own; text must be in quotes here"),
+                    "a list must begin on a new line; text must be in quotes here"),
             new Cause("", "<document start>", false, "a line with three dots has ended the document: remove it"),
-            new Cause("", "found '}'", false, "this bracket closes nothing: remove it"),
-            new Cause("", "found ']'", false, "this bracket closes nothing: remove it"),
-            new Cause("", "found '-'", false, "an item of a list cannot stand among fields: indent it"),
-            new Cause("", "<block end>, but found '<", false, "the indentation is that of no line above: correct it"));
+            new Cause("", "found '}'", false, "this bracket has no opening bracket: remove it"),
+            new Cause("", "found ']'", false, "this bracket has no opening bracket: remove it"),
+            new Cause("", "found '-'", false, "a list item is not allowed among fields: indent it"),
+            new Cause("", "<block end>, but found '<", false, "the indentation does not match any line above: correct it"));
 
     private final List<String> lines;
     private final String context;
@@ -109,7 +109,7 @@ final class SyntaxError {
                 .map(line -> new Fault(
                         lines.indexOf(line),
                         0,
-                        "this line marks a conflict of a merge: choose what is right, and remove the lines that begin with"
+                        "this line is a merge conflict marker: choose what is right, and remove the lines that begin with"
                                 + " <<<<<<<, ======= and >>>>>>>"));
     }
 
@@ -173,7 +173,7 @@ final class SyntaxError {
                                                 + (event.getEndMark().getLine() + 1) + ": close it where it should end")
                                 : new Fault(
                                         problemMark,
-                                        "there is text behind the closing quote: put it inside, with '' for an apostrophe"));
+                                        "there is text after the closing quote: put it inside, with '' for an apostrophe"));
     }
 
     private Optional<Fault> findLineError() {

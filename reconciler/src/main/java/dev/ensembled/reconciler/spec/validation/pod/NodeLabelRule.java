@@ -36,7 +36,7 @@ public final class NodeLabelRule implements SpecRule {
                 String path = "spec.placement.spreadBy[" + index + "]";
                 intendedLabel(key.text()).ifPresent(known -> {
                     String text = "no node has the label " + key.text() + ": did you mean " + known
-                            + "? (For a label that you gave to your nodes, use"
+                            + "? (For a custom node label, use"
                             + " podTemplate.spec.topologySpreadConstraints)";
                     if (required) {
                         findings.violation(key.location(), path, text);
@@ -73,7 +73,7 @@ public final class NodeLabelRule implements SpecRule {
     private static void warnIfMisspelled(String key, Location location, String path, Findings findings) {
         intendedLabel(key)
                 .ifPresent(known -> findings.note(
-                        location, path, "Kubernetes gives nodes no label " + key + ": did you mean " + known + "?"));
+                        location, path, "Kubernetes does not set the node label " + key + ": did you mean " + known + "?"));
     }
 
     /** Returns the well-known label that was probably intended; empty for correct and custom labels. */

@@ -71,7 +71,7 @@ public final class JavaOptionsRule implements SpecRule {
                 if (hasJava17(spec)) {
                     findings.violation(option.location(), field, text);
                 } else {
-                    findings.note(option.location(), field, text + ". The image may have another Java");
+                    findings.note(option.location(), field, text + ". The image may have a different Java version");
                 }
             });
         }

@@ -193,7 +193,7 @@ public final class VoteCountingRule implements SpecRule {
                         "there is no quorum without voter "
                                 + needed.stream().map(String::valueOf).collect(Collectors.joining(", or without "))
                                 + ", which can therefore never be restarted: change the groups or weights, or each later"
-                                + " change will wait for ever");
+                                + " change will wait forever");
             }
         }
 
