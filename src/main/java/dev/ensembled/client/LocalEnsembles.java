@@ -86,7 +86,8 @@ public final class LocalEnsembles implements Ensembles {
             }
         } catch (IOException e) {
             throw new TargetException(
-                    "cannot write to the local state directory " + dir + ": " + e + "; check its owner and permissions", e);
+                    "cannot write to the local state directory " + dir + ": " + e + "; check its owner and permissions",
+                    e);
         }
     }
 

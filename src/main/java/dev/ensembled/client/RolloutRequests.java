@@ -211,7 +211,8 @@ public record RolloutRequests(Ensembles ensembles, Clock clock) {
         Summary summary = Summary.of(ensemble);
         Memory memory = ensemble.status().memory();
         if (memory.rollingBack().isPresent() && memory.canCancel()) {
-            throw rejected("a rollback of " + ensemble.id() + " is in progress: wait until it finishes, or use --cancel");
+            throw rejected(
+                    "a rollback of " + ensemble.id() + " is in progress: wait until it finishes, or use --cancel");
         }
         if (summary.gate().filter(RESTORABLE_GATES::contains).isPresent()
                 || !stranded(ensemble).isEmpty()) {

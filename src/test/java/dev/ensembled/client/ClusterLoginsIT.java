@@ -32,7 +32,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** People with and without rights, while the environment has the credentials of an administrator, as the daemon has its own. */
+/**
+ * Tests users with and without permissions. The environment has administrator credentials, just as the daemon has its
+ * own.
+ */
 @Tag("api-server")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ClusterLoginsIT {
@@ -56,7 +59,7 @@ class ClusterLoginsIT {
     private final Logins logins = new ClusterLogins(admin);
 
     @BeforeAll
-    void enter() throws IOException {
+    void setUp() throws IOException {
         try (InputStream definition = Files.newInputStream(
                 Path.of(System.getProperty("ensembled.root", "..")).resolve("k8s/base/crd.yaml"))) {
             admin.load(definition)
@@ -101,7 +104,7 @@ class ClusterLoginsIT {
     }
 
     @AfterAll
-    void leave() {
+    void tearDown() {
         admin.namespaces().withName(namespace).delete();
         admin.close();
     }
@@ -134,7 +137,7 @@ class ClusterLoginsIT {
     }
 
     @Test
-    void requestsAreMadeWithTheRightsOfThePerson() {
+    void requestsUseTheUsersPermissions() {
         try (Person operator = logins.login(token("operator")).orElseThrow()) {
             assertThat(operator.name()).isEqualTo("system:serviceaccount:" + namespace + ":operator");
             assertThat(operator.mayRequest(kafka)).isTrue();
@@ -155,7 +158,7 @@ class ClusterLoginsIT {
     }
 
     @Test
-    void aPersonWithoutRightsIsRefusedByTheApiServer() {
+    void apiServerRejectsAUserWithoutPermissions() {
         try (Person reader = logins.login(token("reader")).orElseThrow()) {
             assertThat(reader.mayRequest(kafka)).isFalse();
             assertThatThrownBy(() -> reader.ensembles(namespace).get("kafka"))
@@ -165,14 +168,14 @@ class ClusterLoginsIT {
         }
     }
 
-    /** The client must not fall back on the credentials of the environment, which are those of an administrator. */
+    /** The client must not fall back on the administrator credentials in the environment. */
     @Test
-    void aTokenThatIsNotValidGivesNoRights() {
+    void invalidTokenGrantsNoPermissions() {
         assertThat(logins.login("no-token")).isEmpty();
 
         try (Person gone = logins.login(token("gone")).orElseThrow()) {
             admin.serviceAccounts().inNamespace(namespace).withName("gone").delete();
-            // The API server keeps the result of a check for some seconds
+            // The API server caches an authentication result for a few seconds
             org.junit.jupiter.api.Assertions.assertTimeoutPreemptively(java.time.Duration.ofMinutes(1), () -> {
                 while (true) {
                     try {

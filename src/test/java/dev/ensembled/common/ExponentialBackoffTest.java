@@ -13,7 +13,7 @@ class ExponentialBackoffTest {
             new ExponentialBackoff(Duration.ofSeconds(2), Duration.ofMinutes(1), new Random(7));
 
     @Test
-    void waitDoublesWithEachFailureUpToTheLimit() {
+    void delayDoublesWithEachFailureUpToTheLimit() {
         assertThat(backoff.after(1)).isBetween(Duration.ofMillis(1_600), Duration.ofMillis(2_400));
         assertThat(backoff.after(4)).isBetween(Duration.ofMillis(12_800), Duration.ofMillis(19_200));
         assertThat(backoff.after(100)).isBetween(Duration.ofSeconds(48), Duration.ofSeconds(72));
@@ -21,7 +21,7 @@ class ExponentialBackoffTest {
     }
 
     @Test
-    void waitsOfClientsThatFailedTogetherDiffer() {
+    void clientsThatFailedTogetherGetDifferentDelays() {
         Set<Duration> waits = new HashSet<>();
         for (int client = 0; client < 100; client++) {
             waits.add(backoff.after(3));

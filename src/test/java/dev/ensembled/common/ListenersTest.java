@@ -13,39 +13,39 @@ import org.junit.jupiter.api.Timeout;
 
 class ListenersTest {
     private final Listeners<Consumer<String>> listeners = new Listeners<>(Duration.ofMinutes(1));
-    private final List<String> heard = new CopyOnWriteArrayList<>();
+    private final List<String> received = new CopyOnWriteArrayList<>();
 
-    private void tell(String news) {
-        listeners.tell("test/kafka", listener -> listener.accept(news));
+    private void tell(String event) {
+        listeners.tell("test/kafka", listener -> listener.accept(event));
     }
 
     @Test
-    void everyListenerHearsAllNewsAfterTheListenersBeforeIt() {
-        listeners.add(news -> heard.add("first " + news));
-        listeners.add(news -> heard.add("second " + news));
+    void listenersReceiveEachEventInOrder() {
+        listeners.add(event -> received.add("first " + event));
+        listeners.add(event -> received.add("second " + event));
 
         tell("a");
         tell("b");
         listeners.close();
 
-        assertThat(heard).containsExactly("first a", "second a", "first b", "second b");
+        assertThat(received).containsExactly("first a", "second a", "first b", "second b");
     }
 
     @Test
-    void listenerThatThrowsMissesThatNewsOnly() {
-        listeners.add(news -> {
-            if (news.equals("a")) {
-                throw new IllegalStateException("cannot report " + news);
+    void throwingListenerMissesOnlyThatEvent() {
+        listeners.add(event -> {
+            if (event.equals("a")) {
+                throw new IllegalStateException("cannot report " + event);
             }
-            heard.add("failing " + news);
+            received.add("failing " + event);
         });
-        listeners.add(heard::add);
+        listeners.add(received::add);
 
         tell("a");
         tell("b");
         listeners.close();
 
-        assertThat(heard).containsExactly("a", "failing b", "b");
+        assertThat(received).containsExactly("a", "failing b", "b");
     }
 
     @Test
@@ -53,8 +53,8 @@ class ListenersTest {
         List<String> lines = new CopyOnWriteArrayList<>();
         Logger log = Logger.getLogger(Listeners.class.getName());
         log.setFilter(entry -> lines.add(String.format(entry.getMessage(), entry.getParameters())));
-        listeners.add(news -> {
-            throw new IllegalStateException("cannot report " + news);
+        listeners.add(event -> {
+            throw new IllegalStateException("cannot report " + event);
         });
 
         tell("a");
@@ -69,21 +69,21 @@ class ListenersTest {
 
     @Test
     @Timeout(60)
-    void listenerThatHangsKeepsNoOtherFromTheNews() throws InterruptedException {
+    void hungListenerDoesNotBlockOthers() throws InterruptedException {
         CountDownLatch never = new CountDownLatch(1);
         CountDownLatch others = new CountDownLatch(2);
-        try (Listeners<Runnable> hurried = new Listeners<>(Duration.ofMillis(1))) {
-            hurried.add(() -> {
+        try (Listeners<Runnable> impatient = new Listeners<>(Duration.ofMillis(1))) {
+            impatient.add(() -> {
                 try {
                     never.await();
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                 }
             });
-            hurried.add(others::countDown);
+            impatient.add(others::countDown);
 
-            hurried.tell("test/kafka", Runnable::run);
-            hurried.tell("test/kafka", Runnable::run);
+            impatient.tell("test/kafka", Runnable::run);
+            impatient.tell("test/kafka", Runnable::run);
 
             others.await();
         }

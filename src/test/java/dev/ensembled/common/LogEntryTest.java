@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class LogEntryTest {
     @Test
-    void valuesAreInTheOrderOfTheKeysAndQuotedWhereTheyAreNoWords() {
+    void valuesAreOrderedByKeyAndQuotedIfNeeded() {
         LogEntry entry = LogEntry.of("step taken")
                 .with(LogKey.REASON, "it says \"no\" at C:\\data")
                 .with(LogKey.MEMBER, 2)
@@ -26,7 +26,7 @@ class LogEntryTest {
     }
 
     @Test
-    void absentValuesHaveNoKey() {
+    void absentValuesAreOmitted() {
         LogEntry entry = LogEntry.of("x")
                 .with(LogKey.MEMBER, Optional.empty())
                 .with(LogKey.COMMIT, null)

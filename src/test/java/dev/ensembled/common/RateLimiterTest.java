@@ -30,7 +30,7 @@ class RateLimiterTest {
         assertThat(served("b", 5)).isEqualTo(3);
     }
 
-    /** The keys that were used last keep their limit. */
+    /** The most recently used keys keep their buckets. */
     @Test
     void memoryIsBounded() {
         served("a", 5);

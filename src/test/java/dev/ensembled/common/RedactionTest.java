@@ -37,11 +37,11 @@ class RedactionTest {
                 "git@host and 12:30 and a:b stay                          | git@host and 12:30 and a:b stay",
                 "https://host/team/c.git stays                            | https://host/team/c.git stays",
             })
-    void redactionOmitsSecretsAndUrlPartsBeyondTheAddress(String text, String shown) {
+    void secretsAndUrlCredentialsAndQueriesAreRemoved(String text, String shown) {
         assertThat(Redaction.text(text)).isEqualTo(shown);
     }
 
-    /** In seconds if the time grows with the length, and in hours if it grows with its square. */
+    /** Takes seconds if the algorithm is linear, and hours if it is quadratic. */
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = ThreadMode.SEPARATE_THREAD)
     void longTextIsRedactedInLinearTime() {
@@ -51,7 +51,7 @@ class RedactionTest {
     }
 
     @Test
-    void aSecretIsCutOutBeforeATextIsShortened() {
+    void secretIsRedactedBeforeTruncation() {
         String text = "x".repeat(290) + SECRET;
 
         assertThat(DisplayText.oneLine(text)).endsWith("x***");

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The command {@code plan} in a clone, with a daemon that has accepted ensembles and observes no servers. */
+/** Runs {@code ensembled plan} in a clone, against a daemon that has accepted ensembles but observes no servers. */
 @Tag("integration")
 class PlanCommandTest {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -48,7 +48,7 @@ class PlanCommandTest {
     private Planner planner;
     private HttpServer server;
 
-    /** No ensemble of these tests changes so that servers restart. */
+    /** No change in these tests restarts a server. */
     private static final class NoInstances extends StubPlatform implements DryRun {
         @Override
         public Revision wantedRevision(Desired desired) {
@@ -86,7 +86,7 @@ class PlanCommandTest {
         planner.close();
     }
 
-    /** Like the web server of the daemon, ends the connection if a body is too long. */
+    /** Like the daemon's web server, closes the connection if the body is too long. */
     private void answer(HttpExchange exchange) throws IOException {
         try (exchange;
                 InputStream body = exchange.getRequestBody()) {
@@ -123,14 +123,14 @@ class PlanCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "teams", "teams/kafka.yaml", "teams/kafka.json"})
-    void ensembleWhoseFileGetsANameThatIsNotReadIsNoLongerDefined(String asked) throws IOException {
+    void renamingAFileToAnIgnoredNameRemovesItsEnsemble(String requestedPath) throws IOException {
         accepted("solr.yaml", "solr");
         Path file = accepted("teams/kafka.yaml", "kafka");
         assertThat(plan(clone).code()).isZero();
 
         Files.move(file, file.resolveSibling("kafka.json"));
 
-        CommandRun plan = plan(clone.resolve(asked));
+        CommandRun plan = plan(clone.resolve(requestedPath));
         assertThat(plan.code()).as(plan.toString()).isEqualTo(2);
         assertThat(plan.out())
                 .contains("streaming/kafka: ", "no longer defines it")
@@ -147,16 +147,16 @@ class PlanCommandTest {
         Files.createDirectories(kustomization.getParent());
         Files.writeString(kustomization, "patches: [{path: ../prod/kafka.yaml}]");
 
-        for (Path asked : List.of(clone, patch, patch.getParent(), kustomization, kustomization.getParent())) {
-            CommandRun plan = plan(asked);
+        for (Path requestedPath : List.of(clone, patch, patch.getParent(), kustomization, kustomization.getParent())) {
+            CommandRun plan = plan(requestedPath);
 
-            assertThat(plan.code()).as(asked + ": " + plan).isEqualTo(1);
+            assertThat(plan.code()).as(requestedPath + ": " + plan).isEqualTo(1);
             assertThat(plan.out()).contains("prod/kafka.yaml:1:1: this file is a patch of " + name);
         }
     }
 
     @Test
-    void planOfADirectoryIsAboutNothingElse() throws IOException {
+    void planOfADirectoryCoversOnlyThatDirectory() throws IOException {
         accepted("solr.yaml", "solr");
         Path kafka = accepted("teams/kafka.yaml", "kafka");
         Files.delete(accepted("old/pulsar.yaml", "pulsar"));
@@ -169,7 +169,7 @@ class PlanCommandTest {
     }
 
     @Test
-    void fileThatMovedHasNoPlanOfItsOwn() throws IOException {
+    void movedFileIsNotAChange() throws IOException {
         Path old = accepted("old.yaml", "kafka");
         Files.move(old, clone.resolve("new.yaml"));
 
@@ -222,24 +222,24 @@ class PlanCommandTest {
     }
 
     @Test
-    void absenceFromASparseCheckoutIsNoRemoval() throws IOException {
+    void fileOutsideASparseCheckoutIsNotARemoval() throws IOException {
         accepted("kafka.yaml", "kafka");
         Files.delete(accepted("teams/solr.yaml", "solr"));
         Command.of("git", "-C", clone.toString(), "init", "--quiet").run();
         Command.of("git", "-C", clone.toString(), "sparse-checkout", "set", "streaming")
                 .run();
 
-        for (Path asked : List.of(clone, clone.resolve("teams/solr.yaml"))) {
-            CommandRun plan = plan(asked);
+        for (Path requestedPath : List.of(clone, clone.resolve("teams/solr.yaml"))) {
+            CommandRun plan = plan(requestedPath);
 
             assertThat(plan.code()).as(plan.toString()).isZero();
             assertThat(plan.out()).contains("not part of the plan, because this is a sparse checkout");
         }
     }
 
-    /** The user who runs the tests may be able to read everything, but no path that is too long. */
+    /** The test may run as a user who can read everything, so it makes a directory unreadable with an overlong path. */
     @Test
-    void unreadableDirectoryHidesNoOtherChange() throws IOException {
+    void unreadableDirectoryDoesNotHideOtherChanges() throws IOException {
         accepted("kafka.yaml", "kafka");
         Files.delete(accepted("volume/solr.yaml", "solr"));
         String names = ("x".repeat(200) + "/").repeat(12);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The event of a commit that changes an ensemble. */
+/** Tests the {@code Planned} event for a commit that changes an ensemble. */
 class PlannedEventsTest {
     private static final String COMMIT = "1a2b3c4d5e6f70819203a4b5c6d7e8f901234567";
 
@@ -60,8 +60,8 @@ class PlannedEventsTest {
                 .accept(resource, new SourceStatus(commit, "kafka.yaml", "Synced", null));
     }
 
-    /** A cycle ends that has reported the accepted commit. */
-    private void see(Observed observed) {
+    /** Completes a cycle that reports the accepted commit. */
+    private void finishCycle(Observed observed) {
         StoredEnsemble stored = store.get(Scene.ID).orElseThrow();
         StoredEnsemble reported = stored.with(
                 StatusSketch.reconciled().source(stored.source().orElseThrow()).build());
@@ -82,20 +82,20 @@ class PlannedEventsTest {
         Observed outdated = Scene.of(3).wanting("new").ledBy(2).observed();
         String event = "Planned: commit 1a2b3c4d5e: 3 restarts (1, 3, then leader 2); config.maxClientCnxns 200 -> 201";
         accept("200", "f1rst");
-        see(outdated);
+        finishCycle(outdated);
 
         accept("201", COMMIT);
-        see(Scene.of(3).withoutTarget().observed());
-        see(outdated);
-        see(outdated);
+        finishCycle(Scene.of(3).withoutTarget().observed());
+        finishCycle(outdated);
+        finishCycle(outdated);
 
-        // A created ensemble changes nothing, and without the revision of the commit it is not known what follows
+        // Neither the creation nor a cycle without the commit's revision publishes an event
         await().untilAsserted(() -> assertThat(planned()).containsExactly(event));
-        // A push that changes no spec is not announced, and the event of the next one follows those before it
+        // A push that changes no spec publishes no event. The next change's event is appended
         accept("201", "an0ther");
-        see(outdated);
+        finishCycle(outdated);
         accept("202", "th1rd");
-        see(outdated);
+        finishCycle(outdated);
         await().untilAsserted(() -> assertThat(planned()).hasSizeGreaterThan(1));
         assertThat(planned()).hasSize(2).last().asString().startsWith("Planned: commit th1rd: 3 restarts");
     }

@@ -86,7 +86,7 @@ class PlannerTest {
                 store, new EnsembleForecast(store, platform, platform, clock), List.of(sources), Set.of("archive"));
     }
 
-    /** Observes the scene; instances get another revision with any accepted change, and may be evicted. */
+    /** Observes the scene. Every accepted change gives instances a new revision, and every eviction is allowed. */
     private final class ScenePlatform extends StubPlatform implements DryRun {
         @Override
         public Observed observe(Desired desired, EnsembleStatus status, ReadMode mode) {
@@ -147,7 +147,7 @@ class PlannerTest {
     }
 
     @Test
-    void planOfARollNamesTheFieldTheMarginAndTheEvictions() {
+    void rollingRestartPlanShowsTheFieldTheMarginAndTheEvictions() {
         accept(yaml(3, 0, "60"));
 
         CommitPlan plan = plan(file("kafka.yaml", yaml(3, 0, "61")));
@@ -167,7 +167,7 @@ class PlannerTest {
                 .last()
                 .satisfies(last -> assertThat(last.role()).isEqualTo("leader"));
         assertThat(kafka.evictions()).hasSize(3);
-        // Nothing was changed by it
+        // Planning changed nothing
         assertThat(plan(file("kafka.yaml", yaml(3, 0, "60"))).result()).isEqualTo(Result.NO_CHANGES);
     }
 
@@ -194,7 +194,7 @@ class PlannerTest {
     }
 
     @Test
-    void backupsToADestinationThatTheDaemonLacksGetANote() {
+    void unknownBackupDestinationCausesAWarning() {
         accept(yaml(3, 0, "60"));
 
         assertThat(plan(file("kafka.yaml", yaml(3, 0, "60") + "  backup: {}\n")).notes())
@@ -207,7 +207,7 @@ class PlannerTest {
     }
 
     @Test
-    void stopIsCalledAnOutageAlsoWhileItWaitsForItsApproval() {
+    void stopIsShownAsAnOutageEvenWhileAwaitingApproval() {
         scene = Scene.of(3).places(3).object("StatefulSet", State.CURRENT);
         accept(yaml(3, 0, "60"));
 
@@ -248,7 +248,7 @@ class PlannerTest {
     }
 
     @Test
-    void notesOfAnEnsembleAreShownWhereItChanges() {
+    void warningsAreShownForChangedEnsembles() {
         String changed = yaml(3, 0, "60") + "  image: zookeeper\n";
 
         CommitPlan created = plan(file("kafka.yaml", changed));
@@ -265,7 +265,7 @@ class PlannerTest {
     }
 
     @Test
-    void hiddenNamespacesAndOtherDirectoriesAreLeftOut() {
+    void hiddenNamespacesAndOtherDirectoriesAreOmitted() {
         planner.close();
         planner = planner(source("default", "clusters"));
         File inside = file("clusters/kafka.yaml", yaml(3, 0, "60"));
@@ -317,7 +317,7 @@ class PlannerTest {
     }
 
     @Test
-    void requestBeyondALimitIsRefusedByName() {
+    void oversizedRequestIsRejectedAndNamesTheLimit() {
         PlanRequest many =
                 new PlanRequest(Collections.nCopies(PlanRequest.MAX_FILES + 1, file("a.yaml", "")), true, null);
 

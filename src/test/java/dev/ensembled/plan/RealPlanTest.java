@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Plans compared with what happens to real servers; the simulation compares them with what happens to its model. */
+/** Compares plans with what happens to real servers. The simulation does the same with simulated servers. */
 @Tag("long")
 @Timeout(180)
 @Tag("integration")
@@ -67,7 +67,7 @@ class RealPlanTest {
                 .get(0);
     }
 
-    /** What the cycle then really does, without sanity tests. */
+    /** Returns the steps that the cycle actually takes, except sanity tests. */
     private List<String> stepsOf(String yaml) throws InterruptedException {
         List<String> steps = new ArrayList<>();
         ensemble.accept(spec(yaml));
@@ -82,8 +82,8 @@ class RealPlanTest {
     }
 
     @Test
-    void stepsThatHappenAreThoseOfThePlan() throws Exception {
-        // A roll, metrics, which are turned on by a roll too, and the growth of the ensemble
+    void actualStepsMatchThePlan() throws Exception {
+        // A rolling restart, enabling metrics (which also restarts the servers), and a scale-up
         String roll = PlannerTest.yaml(3, 0, "61");
         String metrics = roll + "  metrics: {}\n";
         String growth = PlannerTest.yaml(3, 1, "61") + "  metrics: {}\n";

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** From environment variables to the settings of the Git source. */
+/** Tests how environment variables become the settings of the Git source. */
 class GitConnectionTest {
     private static final String COMMIT = "1234567890123456789012345678901234567890";
 
@@ -22,7 +22,7 @@ class GitConnectionTest {
         "ENSEMBLED_GIT_COMMIT, " + COMMIT + ", commit \"" + COMMIT + "\"",
         "ENSEMBLED_GIT_BRANCH, '',      branch \"main\"",
     })
-    void referenceIsTheOneThatIsSet(String variable, String value, String reference) {
+    void configuredReferenceIsUsed(String variable, String value, String reference) {
         GitSettings settings = settings(Map.of(variable, value));
 
         assertThat(settings.reference().text()).isEqualTo(reference);
@@ -35,7 +35,7 @@ class GitConnectionTest {
     }
 
     @Test
-    void severalReferencesAreRefusedWithTheirNames() {
+    void severalReferencesAreRejectedWithTheirNames() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> settings(Map.of("ENSEMBLED_GIT_BRANCH", "main", "ENSEMBLED_GIT_TAG", "v1.2.0")))
                 .withMessageContaining("ENSEMBLED_GIT_BRANCH and ENSEMBLED_GIT_TAG are set")
@@ -43,7 +43,7 @@ class GitConnectionTest {
     }
 
     @Test
-    void emptyVariablesAreNotSet() {
+    void emptyVariablesCountAsUnset() {
         assertThat(settings(Map.of(
                                 "ENSEMBLED_GIT_BRANCH", "", "ENSEMBLED_GIT_TAG", "v1.2.0", "ENSEMBLED_GIT_COMMIT", " "))
                         .reference()
@@ -52,7 +52,7 @@ class GitConnectionTest {
     }
 
     @Test
-    void abbreviatedCommitIsAnErrorOfTheConfiguration() {
+    void abbreviatedCommitIsAConfigurationError() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> settings(Map.of("ENSEMBLED_GIT_COMMIT", "1234567")))
                 .withMessageContaining("write all 40");

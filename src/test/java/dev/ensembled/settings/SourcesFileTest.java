@@ -15,11 +15,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** From the mounted file and the environment to the settings of the sources. */
+/** Tests how the mounted file and the environment become the settings of the sources. */
 class SourcesFileTest {
     private static final String URI = "https://git.example.org/team/config.git";
 
-    private static final java.net.URI URI_OF_THE_API = java.net.URI.create("https://git.example.org/api/v1");
+    private static final java.net.URI API_URI = java.net.URI.create("https://git.example.org/api/v1");
 
     @TempDir
     Path directory;
@@ -64,12 +64,7 @@ class SourcesFileTest {
         assertThat(first.git().files().password()).contains(Path.of("/etc/team-a/password"));
         assertThat(first.forge().orElseThrow())
                 .isEqualTo(new ForgeSettings(
-                        ForgeSettings.Type.GITEA,
-                        URI_OF_THE_API,
-                        "team-a/config",
-                        Path.of("/etc/team-a"),
-                        true,
-                        "team-a"));
+                        ForgeSettings.Type.GITEA, API_URI, "team-a/config", Path.of("/etc/team-a"), true, "team-a"));
         assertThat(first.namespaces()).containsExactlyInAnyOrder("team-a", "team-a-test");
     }
 
@@ -97,9 +92,9 @@ class SourcesFileTest {
                 .containsExactly(Path.of("/cache"), Path.of("/cache/sources/a"), Path.of("/cache/sources/b"));
     }
 
-    /** Otherwise an ensemble whose resource is deleted by hand would be torn down, although a file defines it. */
+    /** Otherwise a manually deleted resource would tear down its ensemble, although a file still defines it. */
     @Test
-    void aFileAloneConfiguresSources() throws Exception {
+    void fileAloneConfiguresSources() throws Exception {
         Path file = Files.writeString(directory.resolve("sources.yaml"), "[]");
         assertThat(SourceList.isConfigured(TestSettings.of(Map.of(), file))).isTrue();
         assertThat(SourceList.isConfigured(TestSettings.of(Map.of("ENSEMBLED_SOURCES", ""))))
@@ -145,7 +140,7 @@ class SourcesFileTest {
                 "[{name: default, uri: 'https://h/r'}]        | the source default is set by ENSEMBLED_GIT_URI and in the file",
                 "[{name: a, uri: 'https://git.example.org/team/config'}] | the sources default and a have the same repository",
             })
-    void invalidFileIsRefusedWithTheReason(String text, String message) {
+    void invalidFileIsRejectedWithTheReason(String text, String message) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> list(text, Map.of("ENSEMBLED_GIT_URI", URI)))
                 .withMessageContaining(message)
@@ -153,7 +148,7 @@ class SourcesFileTest {
     }
 
     @Test
-    void absentFileIsRefusedWithTheReason() {
+    void absentFileIsRejectedWithTheReason() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> SourceList.of(TestSettings.of(
                         Map.of("ENSEMBLED_SOURCES", directory.resolve("absent").toString()))))
@@ -162,7 +157,7 @@ class SourcesFileTest {
     }
 
     @Test
-    void largeFileAndManySourcesAreRefused() {
+    void largeFileAndManySourcesAreRejected() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> read("# " + "x".repeat(300_000)))
                 .withMessageContaining("the maximum is");

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The settings of the daemon, from environment variables as it reads them. */
+/** Builds the daemon's settings from environment variables, as the daemon does. */
 public final class TestSettings {
     private TestSettings() {}
 
@@ -21,7 +21,7 @@ public final class TestSettings {
                 .getConfigMapping(Settings.class);
     }
 
-    /** Settings with a file of more sources. */
+    /** Settings with an additional sources file. */
     public static Settings of(Map<String, String> variables, Path sources) {
         Map<String, String> all = new HashMap<>(variables);
         all.put("ENSEMBLED_SOURCES", sources.toString());

@@ -32,7 +32,7 @@ class ServerCertificateTest {
     }
 
     @Test
-    void keyOfCertManagerIsWrittenInTheFormThatZooKeeperReads() throws Exception {
+    void certManagerKeyIsConvertedToPkcs8() throws Exception {
         Map<String, String> secret = AUTHORITY.issue();
         assertThat(secret.get("tls.key")).startsWith("-----BEGIN RSA PRIVATE KEY-----");
 
@@ -43,16 +43,16 @@ class ServerCertificateTest {
         assertThat(certificate.keyStore())
                 .startsWith("-----BEGIN PRIVATE KEY-----")
                 .contains("-----BEGIN CERTIFICATE-----");
-        // And what is written can be read again
+        // The output can be read back
         assertThat(PemText.certificates(bytes(certificate.keyStore()))).isEqualTo(certificate.chain());
         assertThat(PemText.privateKey(bytes(certificate.keyStore()))).isEqualTo(certificate.key());
         assertThat(PemText.certificates(bytes(certificate.authoritiesText()))).isEqualTo(certificate.authorities());
         assertThat(certificate.toString()).doesNotContain("PRIVATE");
     }
 
-    /** With a trust store in PEM format, ZooKeeper would accept only the second one. */
+    /** With a PEM trust store, ZooKeeper would keep only one of these CAs. */
     @Test
-    void authoritiesOfTheSameNameAreAllAccepted(@TempDir Path directory) throws Exception {
+    void casWithTheSameSubjectAreAllTrusted(@TempDir Path directory) throws Exception {
         Map<String, String> both = new TreeMap<>(AUTHORITY.issue());
         both.put(
                 "ca.crt",
@@ -92,7 +92,7 @@ class ServerCertificateTest {
     }
 
     @Test
-    void serversOfTwoAuthoritiesAcceptEachOtherOnceBothAreTrusted() throws Exception {
+    void serversWithDifferentCasAcceptEachOtherOnceBothAreTrusted() throws Exception {
         TestAuthority successor = new TestAuthority("successor");
         ServerCertificate present = read(AUTHORITY.issue());
         Map<String, String> next = new TreeMap<>(successor.issue());

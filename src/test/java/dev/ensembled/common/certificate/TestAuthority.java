@@ -29,11 +29,11 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /**
- * A certificate authority, whose certificates have the form of those that cert-manager writes: an RSA key in PKCS #1. The keys
- * are as short as Java accepts them, since long ones take seconds to make.
+ * A test CA that issues certificates as cert-manager does, with an RSA key in PKCS #1. The keys have the minimum length
+ * that Java accepts, because long keys take seconds to generate.
  */
 public final class TestAuthority {
-    private static final Duration LONG = Duration.ofDays(30);
+    private static final Duration VALIDITY = Duration.ofDays(30);
 
     private final String name;
     private final KeyPair keys;
@@ -45,7 +45,7 @@ public final class TestAuthority {
         certificate = sign(
                 name,
                 keys,
-                Instant.now().plus(LONG),
+                Instant.now().plus(VALIDITY),
                 builder -> builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(true)));
     }
 
@@ -55,7 +55,7 @@ public final class TestAuthority {
 
     /** A Secret for servers: {@code tls.crt}, {@code tls.key} and {@code ca.crt}. */
     public Map<String, String> issue() {
-        return issue(Instant.now().plus(LONG));
+        return issue(Instant.now().plus(VALIDITY));
     }
 
     public Map<String, String> issue(Instant expires) {
@@ -68,22 +68,22 @@ public final class TestAuthority {
                 .map(name -> new GeneralName(GeneralName.dNSName, name))
                 .toArray(GeneralName[]::new);
         return issue(
-                Instant.now().plus(LONG),
+                Instant.now().plus(VALIDITY),
                 builder ->
                         builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(alternatives)));
     }
 
-    /** A certificate that clients accept, and servers do not. */
+    /** A certificate that is valid for TLS servers but not for TLS clients. */
     public Map<String, String> issueForServersOnly() {
         return issue(
-                Instant.now().plus(LONG),
+                Instant.now().plus(VALIDITY),
                 builder -> builder.addExtension(
                         Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth)));
     }
 
     /** A certificate whose subject is {@code CN=NAME}. */
     public Map<String, String> issueTo(String commonName) {
-        return issue(commonName, Instant.now().plus(LONG), builder -> {});
+        return issue(commonName, Instant.now().plus(VALIDITY), builder -> {});
     }
 
     private Map<String, String> issue(Instant expires, Extensions extensions) {
@@ -116,7 +116,7 @@ public final class TestAuthority {
             X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
                     new X500Name("CN=" + name),
                     BigInteger.valueOf(System.nanoTime()),
-                    Date.from(expires.minus(LONG.multipliedBy(2))),
+                    Date.from(expires.minus(VALIDITY.multipliedBy(2))),
                     Date.from(expires),
                     new X500Name("CN=" + subject),
                     owner.getPublic());

@@ -14,9 +14,9 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
 /**
- * The string constants in the classes of a jar, by class (JVM specification, 4.4).
+ * The string constants of each class in a jar (JVM specification, 4.4).
  *
- * @param byClass by the name of the class, with slashes
+ * @param byClass keyed by the class's internal name, with slashes
  */
 public record ClassConstants(Map<String, Set<String>> byClass) {
     private static final String SUFFIX = ".class";

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Chroots, the Service, and keys of a zoo.cfg that was copied from the manual of an application. */
+/** Tests chroots, the Service, and zoo.cfg keys that were copied from an application's manual. */
 class ClientFieldsTest {
     private static final Policy EXTERNAL = Policy.DEFAULT.withoutLimitsOfPods();
 
@@ -76,7 +76,7 @@ class ClientFieldsTest {
                 "service: {annotations: {tailscale.com/expose: 'true'}}",
                 "service: {labels: {mirror.linkerd.io/exported: 'true'}}"
             })
-    void exposureNeedsThePolicyAndRestartsNothing(String line) {
+    void exposureRequiresPolicyAndCausesNoRestart(String line) {
         assertThat(Specs.read(Specs.with(line)).violations())
                 .singleElement()
                 .satisfies(violation -> assertThat(violation.message()).contains("ENSEMBLED_EXPOSURE=external"));
@@ -84,7 +84,7 @@ class ClientFieldsTest {
     }
 
     @Test
-    void exposingLabelOfTheResourceGetsANoteThatItHasNoEffect() {
+    void exposingLabelInMetadataWarnsThatItHasNoEffect() {
         ParsedCommit read = new SpecReader("zookeeper", Policy.DEFAULT)
                 .read(
                         List.of(
@@ -112,7 +112,7 @@ class ClientFieldsTest {
     }
 
     @Test
-    void defaultServiceAsTheApiServerStoresItIsNoChange() {
+    void explicitDefaultServiceIsNotAChange() {
         assertThat(spec("service: {type: ClusterIP}\nchroots: []")).isEqualTo(spec(""));
     }
 
@@ -120,11 +120,11 @@ class ClientFieldsTest {
     @ValueSource(
             strings = {"leaderServes: yes", "leaderServes: true", "skipACL: 'no'", "electionAlg: 3", "clientPort: 2181"
             })
-    void keyWithTheValueThatServersHaveChangesNothing(String key) {
+    void repeatingAnOwnedValueChangesNothing(String key) {
         assertThat(spec("config: {" + key + "}")).isEqualTo(spec(""));
     }
 
-    /** The membership is not in zoo.cfg, and the keys for certificates are never accepted. */
+    /** The membership is not in zoo.cfg, and certificate keys are always rejected. */
     @Test
     void renderedZooCfgIsAcceptedAsConfigAndChangesNothing() {
         String base = "metrics: {}\ntls: {quorum: true, client: {port: 2300}}\n";

@@ -15,13 +15,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Which files are parsed again, and what is kept of a hostile commit. */
+/** Tests which files are parsed again, and how much of a hostile commit is kept in memory. */
 class CommitReaderTest {
     private final AtomicInteger parsed = new AtomicInteger();
     private final CommitReader reader = new CommitReader(new SpecReader("zookeeper", Set.of()));
 
     @Test
-    void onlyFilesWithAnotherContentAreParsedAgain() {
+    void onlyChangedFilesAreParsedAgain() {
         List<SourceFile> files = new ArrayList<>(ensembles(20));
         ParsedCommit before = complete(files);
         assertThat(parsed).hasValue(20);
@@ -41,8 +41,8 @@ class CommitReaderTest {
     void interruptedReaderContinuesWhereItStopped() {
         List<SourceFile> files = ensembles(20);
 
-        CommitReader.Result ended = reader.read(files, () -> parsed.incrementAndGet() <= 12);
-        assertThat(ended).isEqualTo(new CommitReader.Interrupted());
+        CommitReader.Result interrupted = reader.read(files, () -> parsed.incrementAndGet() <= 12);
+        assertThat(interrupted).isEqualTo(new CommitReader.Interrupted());
 
         parsed.set(0);
         assertThat(complete(files).ensembles()).hasSize(20);
@@ -50,7 +50,7 @@ class CommitReaderTest {
     }
 
     @Test
-    void aDuplicateIsFoundAndForgottenWithoutParsingItsTwinAgain() {
+    void removingADuplicateClearsTheErrorWithoutReparsing() {
         SourceFile one = SourceFile.of("a.yaml", Specs.minimal("same"));
         SourceFile other = SourceFile.of("b.yaml", Specs.minimal("same"));
 
@@ -60,7 +60,7 @@ class CommitReaderTest {
     }
 
     @Test
-    void aRefusedFileIsNoFileWithoutText() {
+    void unreadableFileIsNotCachedAsAnEmptyFile() {
         SourceFile refused = SourceFile.refused("a.yaml", "too large", "kind: ZooKeeperEnsemble".getBytes(UTF_8));
 
         assertThat(complete(List.of(SourceFile.of("a.yaml", ""))).violations()).isEmpty();
@@ -68,7 +68,7 @@ class CommitReaderTest {
     }
 
     @Test
-    void badFilesAreAllNamedAndOnlySomeListedInFull() {
+    void everyInvalidFileIsReportedButOnlySomeInFull() {
         String bad = Specs.with("") + unknownFields(210);
         List<SourceFile> files = new ArrayList<>(IntStream.range(0, 99)
                 .mapToObj(file -> SourceFile.of("bad-" + file + ".yaml", bad.replace("name: ", "name: n" + file)))
@@ -85,7 +85,7 @@ class CommitReaderTest {
     }
 
     @Test
-    void tooManyEnsemblesAreRefusedBeforeTheyTakeMemory() {
+    void tooManyEnsemblesAreRejectedBeforeTheyExhaustMemory() {
         CommitReader.Result result = reader.read(ensembles(2_001), () -> true);
 
         assertThat(result).isInstanceOfSatisfying(CommitReader.TooLarge.class, tooLarge -> assertThat(tooLarge.what())
@@ -94,7 +94,7 @@ class CommitReaderTest {
     }
 
     @Test
-    void nameInVeryManyDocumentsTakesLittleTimeAndText() {
+    void manyDuplicatesProduceBoundedOutput() {
         String text = "---\n{apiVersion: ensembled.dev/v1beta1, kind: ZooKeeperEnsemble, metadata: {name: a}}\n";
         List<SourceFile> files = IntStream.range(0, 19)
                 .mapToObj(file -> SourceFile.of(file + ".yaml", text.repeat(100)))
@@ -108,7 +108,7 @@ class CommitReaderTest {
     }
 
     @Test
-    void aLongKeyAboveManyProblemsIsNotRepeatedWithEach() {
+    void longParentKeyIsNotRepeatedInEveryError() {
         String text = "k".repeat(100_000) + ": [" + "!a b, ".repeat(20_000) + "]\n";
 
         ParsedCommit result = complete(List.of(SourceFile.of("a.yaml", text)));

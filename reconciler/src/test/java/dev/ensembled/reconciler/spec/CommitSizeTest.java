@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class CommitSizeTest {
     private static final String LARGEST = "#".repeat(YamlText.MAX_BYTES);
 
-    /** More text than a commit may have, in files of other kinds. */
+    /** Returns non-ensemble files whose total size exceeds the commit limit. */
     private static List<SourceFile> charts(String directory) {
         return new ArrayList<>(Collections.nCopies(
                 (int) (CommitSize.MAX_CHARACTERS / LARGEST.length()) + 1,
@@ -35,7 +35,7 @@ class CommitSizeTest {
     }
 
     @Test
-    void tooManyEnsemblesAreRefusedWhereverTheyAre() {
+    void tooManyEnsemblesAreRejectedInAnyDirectory() {
         List<SourceFile> files = List.of(SourceFile.of("a.yaml", ""));
         String[] paths =
                 Collections.nCopies(CommitReader.MAX_ENSEMBLES + 1, "a.yaml").toArray(String[]::new);
@@ -48,7 +48,7 @@ class CommitSizeTest {
     }
 
     @Test
-    void otherFilesCountIfTheyAreBelowTheDirectoryOfTheEnsembles() {
+    void otherFilesCountOnlyBelowTheEnsemblesDirectory() {
         assertThat(size(charts("zk/"), "zk/a.yaml").refusal()).isPresent();
         assertThat(size(charts("zk/charts/"), "zk/a/a.yaml", "zk/ab/b.yaml").refusal())
                 .isPresent();

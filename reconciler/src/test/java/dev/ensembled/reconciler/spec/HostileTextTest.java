@@ -16,30 +16,30 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Files that are broken, hostile or both: they cost little, and their violations name the error. */
+/** Broken and malicious files must be cheap to read, and their violations must name the error. */
 class HostileTextTest {
-    private static final Duration SOON = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    private static ParsedCommit readSoon(String text) {
-        return assertTimeoutPreemptively(SOON, () -> Specs.read(text));
+    private static ParsedCommit readWithTimeout(String text) {
+        return assertTimeoutPreemptively(TIMEOUT, () -> Specs.read(text));
     }
 
-    /** The violation of a text that is an ensemble of ours; a text that nothing marks as ours is ignored. */
+    /** Returns the only violation of a text that declares an ensemble. Any other text would be ignored. */
     private static String onlyViolation(String text) {
-        ParsedCommit parsed = readSoon(text);
+        ParsedCommit parsed = readWithTimeout(text);
         assertThat(parsed.ensembles()).isEmpty();
         assertThat(parsed.violations()).hasSize(1);
         return parsed.violations().get(0).message();
     }
 
-    private static String ours(String text) {
-        assertThat(readSoon(text).violations()).isEmpty();
-        assertThat(readSoon(text).ensembles()).isEmpty();
+    private static String asEnsemble(String text) {
+        assertThat(readWithTimeout(text).violations()).isEmpty();
+        assertThat(readWithTimeout(text).ensembles()).isEmpty();
         return "kind: ZooKeeperEnsemble\n" + text;
     }
 
     @Test
-    void aBillionLaughsAreRefused() {
+    void billionLaughsAttackIsRejected() {
         StringBuilder text = new StringBuilder(Specs.minimal("lol")).append("a0: &a0 [lol, lol, lol]\n");
         for (int level = 1; level < 30; level++) {
             String alias = "*a" + (level - 1);
@@ -47,59 +47,61 @@ class HostileTextTest {
         }
 
         assertThat(onlyViolation(text.toString())).contains("the document is too large with its aliases");
-        assertThat(readSoon(text.toString()).invalid()).containsExactly(new EnsembleId("zookeeper", "lol"));
+        assertThat(readWithTimeout(text.toString()).invalid()).containsExactly(new EnsembleId("zookeeper", "lol"));
     }
 
     @Test
-    void manyAliasesAreRefused() {
-        assertThat(onlyViolation(ours("a: &a 1\nb: [" + "*a, ".repeat(101) + "]")))
+    void manyAliasesAreRejected() {
+        assertThat(onlyViolation(asEnsemble("a: &a 1\nb: [" + "*a, ".repeat(101) + "]")))
                 .contains("more than 100 aliases");
     }
 
     @Test
-    void anAliasOfItselfIsRefused() {
-        assertThat(onlyViolation(ours("a: &a [*a]"))).contains("the alias *a has no anchor before it");
+    void recursiveAliasIsRejected() {
+        assertThat(onlyViolation(asEnsemble("a: &a [*a]"))).contains("the alias *a has no anchor before it");
     }
 
     @Test
-    void aliasesThatGrowDeepAreRefused() {
+    void deeplyNestedAliasesAreRejected() {
         StringBuilder text = new StringBuilder("a0: &a0 [x]\n");
         for (int level = 1; level < 90; level++) {
             text.append("a%d: &a%d [*a%d]\n".formatted(level, level, level - 1));
         }
 
-        assertThat(onlyViolation(ours(text.toString()))).contains("the document is too large with its aliases");
+        assertThat(onlyViolation(asEnsemble(text.toString()))).contains("the document is too large with its aliases");
     }
 
     @Test
-    void tenThousandLevelsAreRefused() {
-        assertThat(onlyViolation(ours("a: " + "[".repeat(10_000)))).isEqualTo("nested more than 64 levels deep");
-        assertThat(onlyViolation(ours("a: " + "{a: ".repeat(10_000)))).isEqualTo("nested more than 64 levels deep");
-        assertThat(onlyViolation(ours("a:\n " + "- ".repeat(10_000)))).isEqualTo("nested more than 64 levels deep");
-        assertThat(readSoon(ours("a:\n " + "? ".repeat(10_000))).violations())
+    void tenThousandLevelsAreRejected() {
+        assertThat(onlyViolation(asEnsemble("a: " + "[".repeat(10_000)))).isEqualTo("nested more than 64 levels deep");
+        assertThat(onlyViolation(asEnsemble("a: " + "{a: ".repeat(10_000))))
+                .isEqualTo("nested more than 64 levels deep");
+        assertThat(onlyViolation(asEnsemble("a:\n " + "- ".repeat(10_000))))
+                .isEqualTo("nested more than 64 levels deep");
+        assertThat(readWithTimeout(asEnsemble("a:\n " + "? ".repeat(10_000))).violations())
                 .last()
                 .extracting(Violation::message)
                 .isEqualTo("nested more than 64 levels deep");
     }
 
     @Test
-    void aHugeFileIsRefusedUnread() {
-        assertThat(onlyViolation(ours("#".repeat(50_000_000)))).contains("the maximum is 262144: split it");
+    void hugeFileIsRejectedWithoutParsing() {
+        assertThat(onlyViolation(asEnsemble("#".repeat(50_000_000)))).contains("the maximum is 262144: split it");
     }
 
     @Test
-    void manyDocumentsAreRefused() {
-        assertThat(onlyViolation(ours("---\na\n".repeat(101)))).contains("more than 100 documents: split it");
+    void manyDocumentsAreRejected() {
+        assertThat(onlyViolation(asEnsemble("---\na\n".repeat(101)))).contains("more than 100 documents: split it");
     }
 
     @Test
-    void aFileOfUnknownFieldsIsReportedInPart() {
+    void errorsOfAFileAreTruncated() {
         StringBuilder text = new StringBuilder(Specs.with(""));
         for (int field = 0; field < 20_000; field++) {
             text.append("  f").append(field).append(": 1\n");
         }
 
-        ParsedCommit parsed = readSoon(text.toString());
+        ParsedCommit parsed = readWithTimeout(text.toString());
 
         assertThat(parsed.violations()).hasSize(51);
         assertThat(parsed.violations())
@@ -138,7 +140,7 @@ class HostileTextTest {
     @ParameterizedTest
     @MethodSource("expensive")
     void expensiveTextIsRejectedInTime(String text) {
-        assertThat(readSoon(text).ensembles()).isEmpty();
+        assertThat(readWithTimeout(text).ensembles()).isEmpty();
     }
 
     @RepeatedTest(20)
@@ -154,7 +156,7 @@ class HostileTextTest {
         });
     }
 
-    /** A valid text with a few random errors: characters removed, doubled or replaced, pieces moved. */
+    /** Adds a few random errors to a valid text: removed, doubled or replaced characters, and moved pieces. */
     private static String mutated(String text, Random random) {
         String accidents = "{}[]:,-?&*!|>'\"%@`#\n\t 0aA~<=.\\\u0000\u2028\uD83D\uFEFF";
         StringBuilder result = new StringBuilder(text);

@@ -22,11 +22,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Files of other tools in the same repository are never violations, however unusual; a file whose text marks it as ours
- * is.
+ * Files for other tools in the same repository never cause violations, however unusual they are. A file that declares
+ * an ensemble does.
  */
 class OtherToolsTest {
-    private static final String OURS = "apiVersion: ensembled.dev/v1beta1\nkind: ZooKeeperEnsemble\n";
+    private static final String ENSEMBLE_HEADER = "apiVersion: ensembled.dev/v1beta1\nkind: ZooKeeperEnsemble\n";
 
     @ParameterizedTest
     @ValueSource(
@@ -67,9 +67,9 @@ class OtherToolsTest {
         assertThat(parsed.files()).containsEntry(Specs.FILE, true);
     }
 
-    /** Teams keep copies of our manifests beside their ensembles. */
+    /** Teams keep copies of ensembled's manifests next to their ensembles. */
     @Test
-    void ourOwnManifestsHoldNoRemoval() throws IOException {
+    void ensembledManifestsDoNotBlockARemoval() throws IOException {
         Leftover gone = new Leftover(new EnsembleId("zookeeper", "main"), "ensembles/main.yaml");
 
         try (Stream<Path> files = Files.walk(Golden.projectRoot().resolve("k8s"))) {
@@ -128,19 +128,19 @@ class OtherToolsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                OURS + "spec: {{ .Values.spec }}",
-                OURS + "spec: {a: 1, a: 2}",
-                OURS + "spec: !Sub x",
-                OURS + "<<: {}",
-                "{{- if .Values.on }}\n" + OURS + "{{- end }}",
+                ENSEMBLE_HEADER + "spec: {{ .Values.spec }}",
+                ENSEMBLE_HEADER + "spec: {a: 1, a: 2}",
+                ENSEMBLE_HEADER + "spec: !Sub x",
+                ENSEMBLE_HEADER + "<<: {}",
+                "{{- if .Values.on }}\n" + ENSEMBLE_HEADER + "{{- end }}",
                 "  \"apiVersion\" : 'ensembled.dev/v1beta1'\n\tx",
                 "'kind':\t\"ZooKeeperEnsemble\"\n\tx",
                 "kind: !!str ZooKeeperEnsemble\n\tx",
                 "kind: &kind ZooKeeperEnsemble\nx: {",
                 "{\"spec\": {\"a\": 1},\n  \"kind\": \"ZooKeeperEnsemble\",",
                 "--- {kind: ZooKeeperEnsemble, x",
-                "# a comment\n\n---\n# another\nx: [\n" + OURS,
-                "kind: ConfigMap\n" + OURS,
+                "# a comment\n\n---\n# another\nx: [\n" + ENSEMBLE_HEADER,
+                "kind: ConfigMap\n" + ENSEMBLE_HEADER,
                 "- {apiVersion: ensembled.dev/v1beta1, kind: ZooKeeperEnsemble}",
                 "kind: List\nitems:\n- {apiVersion: ensembled.dev/v1beta1, kind: ZooKeeperEnsemble}",
                 "apiVersion: v1\nkind: ZooKeeperEnsembleList\nitems: [{kind: ZooKeeperEnsemble, metadata: {name: x}}]",
@@ -148,7 +148,7 @@ class OtherToolsTest {
                 "kind: ZooKeeperEnsembles",
                 "apiVersion: ensembled.dev/v2",
             })
-    void unreadableTextThatNamesOurKindIsAViolation(String text) {
+    void unreadableTextThatDeclaresAnEnsembleIsAViolation(String text) {
         ParsedCommit parsed = Specs.read(text);
 
         assertThat(parsed.violations()).as(parsed.notes().toString()).isNotEmpty();
@@ -156,13 +156,15 @@ class OtherToolsTest {
     }
 
     @Test
-    void aLargeFileOfOursIsAViolation() {
-        assertThat(Specs.read("---\n".repeat(5) + OURS + "#".repeat(300_000)).violations())
+    void oversizedEnsembleFileIsAViolation() {
+        assertThat(Specs.read("---\n".repeat(5) + ENSEMBLE_HEADER + "#".repeat(300_000))
+                        .violations())
                 .extracting(Violation::message)
                 .singleElement()
                 .asString()
                 .contains("split it");
-        assertThat(Specs.read("---\n" + OURS + "---\na\n".repeat(200)).violations())
+        assertThat(Specs.read("---\n" + ENSEMBLE_HEADER + "---\na\n".repeat(200))
+                        .violations())
                 .extracting(Violation::message)
                 .singleElement()
                 .asString()
@@ -191,7 +193,7 @@ class OtherToolsTest {
                 "Ensembled.Dev/approve",
                 "x.ensembled.dev/y",
             })
-    void reservedNamesAreRefusedInFiles(String name) {
+    void reservedNamesAreRejectedInFiles(String name) {
         for (String map : List.of("annotations", "labels")) {
             String text = Specs.minimal("kafka")
                     .replace("{name: kafka}", "{name: kafka, " + map + ": {" + name + ": \"7\"}}");
@@ -210,7 +212,7 @@ class OtherToolsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"finalizers: [a/b]", "ownerReferences: []", "generateName: x", "managedFields: []", "uid: x"})
-    void otherMetadataIsRefusedInFiles(String field) {
+    void otherMetadataIsRejectedInFiles(String field) {
         String text = Specs.minimal("kafka").replace("{name: kafka}", "{name: kafka, " + field + "}");
 
         assertThat(Specs.read(text).violations())

@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Settings as users copy them from tutorials, charts and other images. */
+/** Tests settings that users copy from tutorials, charts and other images. */
 class PastedSettingsTest {
     private static ParsedCommit read(String lines) {
         return Specs.read(Specs.with(lines.replace("; ", "\n")));
@@ -49,7 +49,7 @@ class PastedSettingsTest {
                     networkPolicy: {clients: [{ipBlock: {cidr: 010.0.0.0/8}}]} | has leading zeros, which Kubernetes 1.36 and later reject: write 10.0.0.0/8
                     networkPolicy: {clients: [{ipBlock: {cidr: 10.0.0.0/8, except: [192.0.2.0/24]}}]} | not a smaller range within 10.0.0.0/8
                     """)
-    void settingThatMisleadsIsAcceptedWithOneNote(String lines, String note) {
+    void misleadingSettingIsAcceptedWithOneWarning(String lines, String note) {
         ParsedCommit parsed = read(lines);
 
         assertThat(parsed.violations()).isEmpty();
@@ -84,7 +84,7 @@ class PastedSettingsTest {
                     podTemplate: {spec: {command: [a]}} | remove it, since ensembled owns the field
                     podTemplate: {spec: {image: a}} | use spec.image
                     """)
-    void oneRejectionSaysWhatToDoInstead(String lines, String advice) {
+    void rejectionSaysWhatToDoInstead(String lines, String advice) {
         assertThat(read(lines).violations()).singleElement().asString().contains(advice);
     }
 
@@ -94,13 +94,13 @@ class PastedSettingsTest {
         "2001:db8::1, write 2001:db8::1/128",
         "192.0.2.5/24, write 192.0.2.0/24"
     })
-    void sourceRangeNamesTheRangeToWrite(String written, String advice) {
+    void sourceRangeErrorSuggestsTheCorrectRange(String written, String advice) {
         ParsedCommit parsed = read("service: {type: LoadBalancer, loadBalancerSourceRanges: ['" + written + "']}");
 
         assertThat(parsed.violations() + " " + parsed.notes()).contains(advice);
     }
 
-    /** Among them is the advice of the other tests, as a user would follow it. */
+    /** Includes the settings that the advice in the other tests leads to. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -119,7 +119,7 @@ class PastedSettingsTest {
                 "image: registry.example/platform/zookeeper-patched:3.9.5",
                 "networkPolicy: {clients: [{ipBlock: {cidr: 0.0.0.0/0, except: [192.0.2.5/32]}}, {ipBlock: {cidr: '::/0'}}]}"
             })
-    void soundSettingGetsNoNote(String lines) {
+    void correctSettingCausesNoWarning(String lines) {
         ParsedCommit parsed = read(lines);
 
         assertThat(parsed.violations()).isEmpty();

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Files that kustomizations use as patches. */
+/** Tests the detection of files that kustomizations use as patches. */
 class PatchesTest {
     private static final String SPEC = Specs.minimal("main-zk");
     private static final EnsembleId ID = new EnsembleId("zookeeper", "main-zk");
@@ -55,7 +55,7 @@ class PatchesTest {
                 "kustomization.yaml | patches: [{path: prod/zk.yaml}]",
                 "overlays/eu/kustomization.yaml | patches: [{path: ../../prod//zk.yaml}]",
             })
-    void patchIsNoSpecHoweverItIsNamed(String path, String kustomization) {
+    void patchIsRejectedHoweverItIsReferenced(String path, String kustomization) {
         assertPatchOf(path, read(PATCH, SPEC, path, kustomization));
     }
 
@@ -66,7 +66,7 @@ class PatchesTest {
                 "{kind: PatchJson6902Transformer, path: zk.yaml}",
                 "kind: LabelTransformer\n---\n{kind: PatchStrategicMergeTransformer, paths: [other.yaml, zk.yaml]}"
             })
-    void transformerNamesItsPatchRelativeToTheKustomizationThatUsesIt(String transformer) {
+    void transformerPatchPathIsRelativeToTheKustomization(String transformer) {
         assertPatchOf(
                 KUSTOMIZATION,
                 read(PATCH, SPEC, KUSTOMIZATION, "transformers: [t/a.yaml]", "prod/t/a.yaml", transformer));
@@ -97,7 +97,7 @@ class PatchesTest {
                 "patches:\n\t- path: other.yaml # zk.yaml\nresources:\n\t- zk.yaml",
                 ""
             })
-    void specThatIsNoPatchIsAccepted(String kustomization) {
+    void specThatIsNotAPatchIsAccepted(String kustomization) {
         ParsedCommit parsed = read(PATCH, SPEC, KUSTOMIZATION, kustomization, "prod/values.yaml", "patches: [zk.yaml]");
 
         assertThat(parsed.violations()).isEmpty();
@@ -113,12 +113,12 @@ class PatchesTest {
                 "patches: [{<<: {path: zk.yaml}}]",
                 "patches: [{path: other.yaml}]\npatches: [{path: zk.yaml}]"
             })
-    void patchStaysOneIfItsKustomizationCannotBeReadInFull(String kustomization) {
+    void patchIsDetectedInABrokenKustomization(String kustomization) {
         assertPatchOf(KUSTOMIZATION, read(PATCH, SPEC, KUSTOMIZATION, kustomization));
     }
 
     @Test
-    void nobodyIsAdvisedToCompleteAPatch() {
+    void errorDoesNotAdviseCompletingAPatch() {
         String partial =
                 "apiVersion: ensembled.dev/v1beta1\nkind: ZooKeeperEnsemble\nmetadata: {name: main-zk}\nspec: {voters: 5}";
 
@@ -155,7 +155,7 @@ class PatchesTest {
     }
 
     @Test
-    void contextDefinesNoEnsemble() {
+    void contextFileDefinesNoEnsemble() {
         ParsedCommit parsed = new SpecReader("zookeeper", Set.of())
                 .read(List.of(SourceFile.of("kustomization.yaml", SPEC).asContext()));
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The strictest level of the Pod Security Standards that a pod passes. */
+/** Each case gives the strictest Pod Security Standards level that accepts a pod. */
 class PodSecurityTest {
 
     @ParameterizedTest
@@ -38,7 +38,7 @@ class PodSecurityTest {
                 "RESTRICTED | securityContext: {seccompProfile: {type: Localhost, localhostProfile: a}}",
                 "RESTRICTED | securityContext: {seLinuxOptions: {level: 's0:c1,c2'}}",
             })
-    void aPodPassesByItsLevel(PodSecurity strictest, String fields) {
+    void podSettingIsAcceptedUpToItsLevel(PodSecurity strictest, String fields) {
         assertPasses(strictest, "podTemplate: {spec: {" + fields + "}}");
     }
 
@@ -67,7 +67,7 @@ class PodSecurityTest {
                 "PRIVILEGED | securityContext: {windowsOptions: {hostProcess: true}}",
                 "RESTRICTED | securityContext: {readOnlyRootFilesystem: false}",
             })
-    void everyContainerPassesByItsLevel(PodSecurity strictest, String fields) {
+    void containerSettingIsAcceptedUpToItsLevel(PodSecurity strictest, String fields) {
         assertPasses(strictest, "podTemplate: {spec: {containers: [{name: zookeeper, " + fields + "}]}}");
         assertPasses(strictest, "podTemplate: {spec: {containers: [{name: a, image: a, " + fields + "}]}}");
         assertPasses(strictest, "podTemplate: {spec: {initContainers: [{name: a, image: a, " + fields + "}]}}");
@@ -88,7 +88,7 @@ class PodSecurityTest {
 
     @ParameterizedTest
     @CsvSource({"unconfined,PRIVILEGED", "runtime/default,RESTRICTED", "localhost/a,RESTRICTED"})
-    void aProfileOfAppArmorInAnAnnotationPassesByItsLevel(String profile, PodSecurity strictest) {
+    void appArmorAnnotationIsAcceptedUpToItsLevel(String profile, PodSecurity strictest) {
         assertPasses(
                 strictest,
                 "podTemplate: {metadata: {annotations: {container.apparmor.security.beta.kubernetes.io/zookeeper: "

@@ -14,11 +14,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Fields of a pod template that would change the identity of a server, where its data is, how it finds its peers, or when
- * its pod has ended are refused, whatever else the installation allows.
+ * Regardless of the policy, a pod template must not affect a server's identity, data location or peer discovery, or
+ * when its pod counts as terminated.
  */
 class PodTemplateOwnershipTest {
-    private static final Policy WIDEST = new Policy(
+    private static final Policy PERMISSIVE = new Policy(
             Set.of(),
             java.util.Optional.empty(),
             PodSecurity.PRIVILEGED,
@@ -28,31 +28,31 @@ class PodTemplateOwnershipTest {
             Policy.Exposure.CLUSTER);
 
     private static ParsedCommit pod(String fields) {
-        return Specs.read(Specs.with("podTemplate: {spec: {" + fields + "}}"), WIDEST);
+        return Specs.read(Specs.with("podTemplate: {spec: {" + fields + "}}"), PERMISSIVE);
     }
 
     private static ParsedCommit server(String fields) {
         return pod("containers: [{name: zookeeper, " + fields + "}]");
     }
 
-    private static void assertRefused(ParsedCommit parsed, String words) {
+    private static void assertRejected(ParsedCommit parsed, String expectedMessage) {
         assertThat(parsed.ensembles()).isEmpty();
         assertThat(parsed.violations())
                 .singleElement()
                 .extracting(Violation::toString)
                 .asString()
-                .contains(words);
+                .contains(expectedMessage);
     }
 
     @Test
-    void claimOfAnAdoptedServerIsRefused() {
-        assertRefused(
+    void pvcOfAnAdoptedServerIsRejected() {
+        assertRejected(
                 Specs.read(
                         Specs.with(
                                 """
                                 adopt: {voters: 3, selector: {app: zk}, headlessService: zk-hs, clientService: zk-cs, data: {claimTemplate: datadir}}
                                 podTemplate: {spec: {volumes: [{name: x, persistentVolumeClaim: {claimName: datadir-zk-0}}]}}"""),
-                        WIDEST),
+                        PERMISSIVE),
                 "has the form of a PVC with");
     }
 
@@ -61,21 +61,21 @@ class PodTemplateOwnershipTest {
             delimiter = '|',
             quoteCharacter = '~',
             value = {
-                // identity of the server
+                // server identity
                 "hostname: a                                     | the host name",
                 "hostnameOverride: kafka-0                       | the host name",
                 "setHostnameAsFQDN: true                         | the host name",
                 "subdomain: a                                    | the headless Service",
                 "shareProcessNamespace: true                     | other processes could signal the server",
                 "hostPID: true                                   | other processes could signal the server",
-                // how it finds its peers
+                // peer discovery
                 "dnsPolicy: None                                 | through the DNS of the cluster",
                 "dnsPolicy: ClusterFirst                         | through the DNS of the cluster",
                 "dnsConfig: {nameservers: [192.0.2.1]}           | through the DNS of the cluster",
                 "dnsConfig: {options: [{name: ndots, value: '1'}]} | through the DNS of the cluster",
                 "hostAliases: [{ip: 192.0.2.1, hostnames: [a]}]  | through the DNS of the cluster",
                 "hostNetwork: true                               | at the address of its pod",
-                // when its pod has ended
+                // pod termination
                 "terminationGracePeriodSeconds: 0                | must be from 5 to 600, not 0: with 0 a pod is deleted while",
                 "terminationGracePeriodSeconds: -1               | must be from 5 to 600",
                 "terminationGracePeriodSeconds: 1                | must be from 5 to 600",
@@ -85,14 +85,14 @@ class PodTemplateOwnershipTest {
                 "nodeName: a                                     | it would place all servers on one node",
                 "os: {name: windows}                             | servers run on Linux",
                 "resources: {limits: {memory: 1Gi}}              | set resources on each container",
-                // where its data is
+                // data location
                 "volumes: [{name: datalog, emptyDir: {}}]        | is the name of a volume of ensembled",
                 "volumes: [{name: ensembled-super, emptyDir: {}}] | is the name of a volume of ensembled",
                 "volumes: [{name: ensembled-new, emptyDir: {}}]  | is the name of a volume of ensembled",
                 "volumes: [{name: x, persistentVolumeClaim: {claimName: data-kafka-0}}] | has the form of a PVC with",
             })
-    void aPodFieldIsRefused(String fields, String words) {
-        assertRefused(pod(fields), words);
+    void ownedPodFieldIsRejected(String fields, String expectedMessage) {
+        assertRejected(pod(fields), expectedMessage);
     }
 
     @ParameterizedTest
@@ -127,9 +127,9 @@ class PodTemplateOwnershipTest {
                 "RES_OPTIONS",
                 "HOSTALIASES",
             })
-    void aVariableThatTheStartOfAServerReadsIsRefused(String name) {
-        assertRefused(server("env: [{name: " + name + ", value: a}]"), "env[0].name: ensembled owns this variable");
-        assertRefused(
+    void variableThatAffectsStartupIsRejected(String name) {
+        assertRejected(server("env: [{name: " + name + ", value: a}]"), "env[0].name: ensembled owns this variable");
+        assertRejected(
                 server("env: [{name: " + name + ", valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}]"),
                 "env[0].name: ensembled owns this variable");
     }
@@ -164,8 +164,8 @@ class PodTemplateOwnershipTest {
                 "workingDir: /x                                               | workingDir: ensembled owns this field",
                 "tty: true                                                    | tty: ensembled owns this field",
             })
-    void aFieldOfTheServersContainerIsRefused(String fields, String words) {
-        assertRefused(server(fields), words);
+    void ownedServerContainerFieldIsRejected(String fields, String expectedMessage) {
+        assertRejected(server(fields), expectedMessage);
     }
 
     @ParameterizedTest
@@ -183,17 +183,18 @@ class PodTemplateOwnershipTest {
                 "ports: [{containerPort: 3888}]                                 | is a port of the server:",
                 "ports: [{name: client, containerPort: 9000}]                   | the name of a port of the server,",
             })
-    void sidecarMayNotUseWhatBelongsToTheServer(String fields, String words) {
-        assertRefused(pod("containers: [{name: a, image: a, " + fields + "}]"), words);
-        assertRefused(pod("initContainers: [{name: a, image: a, restartPolicy: Always, " + fields + "}]"), words);
+    void sidecarMayNotUseTheServersPortsOrVolumes(String fields, String expectedMessage) {
+        assertRejected(pod("containers: [{name: a, image: a, " + fields + "}]"), expectedMessage);
+        assertRejected(
+                pod("initContainers: [{name: a, image: a, restartPolicy: Always, " + fields + "}]"), expectedMessage);
     }
 
     @Test
-    void portOfTheMetricsBelongsToTheServerWhileTheyAreOn() {
+    void metricsPortIsReservedWhileMetricsAreEnabled() {
         String sidecar =
                 "podTemplate: {spec: {containers: [{name: a, image: a, ports: [{name: metrics, containerPort: %d}]}]}}";
 
-        assertRefused(Specs.read(Specs.with("metrics: {}\n" + sidecar.formatted(7000))), "is a port of the server:");
+        assertRejected(Specs.read(Specs.with("metrics: {}\n" + sidecar.formatted(7000))), "is a port of the server:");
         assertThat(Specs.read(Specs.with(sidecar.formatted(7000))).violations()).isEmpty();
         assertThat(Specs.read(Specs.with("metrics: {port: 7001}\n" + sidecar.formatted(7000)))
                         .violations())
@@ -201,9 +202,9 @@ class PodTemplateOwnershipTest {
     }
 
     @Test
-    void twoContainersOfTheSameNameAreRefused() {
-        assertRefused(pod("containers: [{name: zookeeper}, {name: zookeeper}]"), "must be unique: another container");
-        assertRefused(
+    void duplicateContainerNamesAreRejected() {
+        assertRejected(pod("containers: [{name: zookeeper}, {name: zookeeper}]"), "must be unique: another container");
+        assertRejected(
                 pod("containers: [{name: a, image: a}], initContainers: [{name: a, image: a}]"),
                 "must be unique: another container has this name");
     }
@@ -216,9 +217,9 @@ class PodTemplateOwnershipTest {
                 "controller-revision-hash",
                 "app.kubernetes.io/instance"
             })
-    void aLabelByWhichPodsAreFoundIsRefused(String label) {
-        assertRefused(
-                Specs.read(Specs.with("podTemplate: {metadata: {labels: {" + label + ": a}}}"), WIDEST),
+    void reservedPodLabelIsRejected(String label) {
+        assertRejected(
+                Specs.read(Specs.with("podTemplate: {metadata: {labels: {" + label + ": a}}}"), PERMISSIVE),
                 "is reserved for ensembled: use another key");
     }
 
@@ -241,7 +242,7 @@ class PodTemplateOwnershipTest {
                         + " {preStop: {exec: {command: [a]}}}, env: [{name: PATH, value: /bin}]}]",
                 "volumes: [{name: x, persistentVolumeClaim: {claimName: backups}}, {name: y, emptyDir: {}}]",
             })
-    void templateThatLeavesServersAloneIsAccepted(String fields) {
+    void harmlessTemplateIsAccepted(String fields) {
         ParsedCommit parsed = pod(fields);
 
         assertThat(parsed.violations()).isEmpty();

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What only an installation, and no file, can allow. */
+/** Tests the settings that only the installation's policy can allow. */
 class PolicyTest {
 
     private static Policy policy(Set<String> namespaces, Set<String> serviceAccounts, Set<String> secrets) {
@@ -30,14 +30,14 @@ class PolicyTest {
     @ParameterizedTest
     @CsvSource({"kube-system,of Kubernetes itself", "kube-public,of Kubernetes itself", "ensembled-system,of ensembled"
     })
-    void systemNamespacesAreRefusedUnlessListed(String namespace, String words) {
+    void systemNamespacesAreRejectedUnlessListed(String namespace, String expectedMessage) {
         String text = Specs.minimal("kafka").replace("{name: kafka}", "{name: kafka, namespace: " + namespace + "}");
 
         assertThat(Specs.read(text, policy(Set.of(), Set.of(), Set.of())).violations())
                 .singleElement()
                 .extracting(Violation::toString)
                 .asString()
-                .contains("metadata.namespace: ensembles are not allowed in " + namespace, words);
+                .contains("metadata.namespace: ensembles are not allowed in " + namespace, expectedMessage);
         assertThat(Specs.read(text, policy(Set.of(namespace), Set.of(), Set.of()))
                         .violations())
                 .isEmpty();
@@ -67,7 +67,7 @@ class PolicyTest {
                 "serviceAccountName: admin, automountServiceAccountToken: true",
                 "serviceAccountName: admin, volumes: [{name: x, projected: {sources: [{serviceAccountToken: {path: a}}]}}]",
             })
-    void aServiceAccountIsRefusedUnlessItIsListed(String fields) {
+    void serviceAccountIsRejectedUnlessItIsListed(String fields) {
         assertAllowedOnlyBy(fields, "admin", "the service account admin");
     }
 
@@ -78,11 +78,11 @@ class PolicyTest {
                 "volumes: [{name: x, projected: {sources: [{serviceAccountToken: {path: a}}]}}]",
                 "volumes: [{name: x, projected: {sources: [{podCertificate: {signerName: a/b, keyType: ED25519}}]}}]",
             })
-    void aTokenOfTheDefaultServiceAccountIsRefusedToo(String fields) {
+    void defaultServiceAccountTokenIsRejectedUnlessListed(String fields) {
         assertAllowedOnlyBy(fields, "default", "a token of the service account default");
     }
 
-    private static void assertAllowedOnlyBy(String fields, String account, String words) {
+    private static void assertAllowedOnlyBy(String fields, String account, String expectedMessage) {
         String text = Specs.with("podTemplate: {spec: {" + fields + "}}");
 
         assertThat(Specs.read(text, policy(Set.of(), Set.of("other"), Set.of())).violations())
@@ -90,7 +90,7 @@ class PolicyTest {
                 .first()
                 .extracting(Violation::message)
                 .asString()
-                .contains(words, "ENSEMBLED_SERVICE_ACCOUNTS");
+                .contains(expectedMessage, "ENSEMBLED_SERVICE_ACCOUNTS");
         assertThat(Specs.read(text, policy(Set.of(), Set.of(account), Set.of())).violations())
                 .isEmpty();
         assertThat(Specs.read(text, policy(Set.of(), Set.of("*"), Set.of())).violations())
@@ -108,7 +108,7 @@ class PolicyTest {
                 "containers: [{name: a, image: a, envFrom: [{secretRef: {name: password}}]}]",
                 "initContainers: [{name: a, image: a, envFrom: [{secretRef: {name: password}}]}]",
             })
-    void aSecretIsRefusedUnlessItIsListed(String fields) {
+    void secretIsRejectedUnlessItIsListed(String fields) {
         String text = Specs.with("podTemplate: {spec: {" + fields + "}}");
 
         assertThat(Specs.read(text, policy(Set.of(), Set.of(), Set.of("other"))).violations())
@@ -175,7 +175,7 @@ class PolicyTest {
                 "-Dzookeeper.log.dir=/data",
                 "-Dcom.example=1",
             })
-    void unknownJvmOptionIsRefusedUnlessAllAreAllowed(String option) {
+    void unknownJvmOptionIsRejectedUnlessAllAreAllowed(String option) {
         String text = Specs.with("jvm: {options: ['" + option + "']}");
 
         assertThat(Specs.read(text).violations())
@@ -212,14 +212,14 @@ class PolicyTest {
                 "--add-opens=java.base/java.lang=ALL-UNNAMED",
                 "-verbose:gc",
             })
-    void anOptionThatNeitherRunsCodeNorWritesFilesIsAccepted(String option) {
+    void optionThatNeitherRunsCodeNorWritesFilesIsAccepted(String option) {
         assertThat(Specs.read(Specs.with("jvm: {options: ['" + option + "']}")).violations())
                 .isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"-cp", "-jar", "-XshowSettings:all -version", "@/mnt/options", "--patch-module=a=b"})
-    void textThatIsNoServerOptionIsRefusedByEveryPolicy(String option) {
+    void unsupportedJvmOptionIsRejectedByEveryPolicy(String option) {
         assertThat(Specs.read(
                                 Specs.with("jvm: {options: ['" + option + "']}"),
                                 Specs.policy(PodSecurity.PRIVILEGED, JvmOptions.ANY))

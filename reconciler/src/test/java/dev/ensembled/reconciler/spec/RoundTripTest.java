@@ -19,7 +19,7 @@ import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The resource on its way to the API server and back. */
+/** Tests that the resource survives serialization to the API server and back. */
 class RoundTripTest {
     private final KubernetesSerialization serialization = new KubernetesSerialization();
 
@@ -80,7 +80,7 @@ class RoundTripTest {
     }
 
     @Test
-    void metricsThatAreTurnedOnWithoutAPortStayTurnedOn() {
+    void metricsWithoutAPortStayEnabled() {
         ZooKeeperEnsemble resource = resource(Specs.with("metrics: {}"));
 
         assertThat(serialization.convertValue(resource, JsonNode.class).at("/spec/metrics/port"))
@@ -118,7 +118,7 @@ class RoundTripTest {
     }
 
     @Test
-    void theStatusComesBackAsItWasWritten() {
+    void statusSurvivesARoundTrip() {
         EnsembleStatus status = new EnsembleStatus(
                 3L,
                 List.of(new Condition("Ready", "True", "Settled", "all serve", "2026-01-01T00:00:00Z", 3L)),

@@ -48,7 +48,10 @@ class SampleRepositoryTest {
         });
     }
 
-    /** With the strategy "recursive", Renovate looks for the second expression in each match of the first, and rewrites what that matches. */
+    /**
+     * With the "recursive" strategy, Renovate applies the second expression to each match of the first, and rewrites
+     * the result.
+     */
     @Test
     void renovateRuleMatchesEachVersionAndNothingElse() throws IOException {
         JsonNode expressions = new ObjectMapper()

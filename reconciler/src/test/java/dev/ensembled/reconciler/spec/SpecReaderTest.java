@@ -68,7 +68,7 @@ class SpecReaderTest {
     }
 
     @Test
-    void fieldsAreReadByTheirFormerNames() {
+    void deprecatedFieldNamesAreAccepted() {
         // When
         ParsedCommit parsed =
                 Specs.read(Specs.with("deletion: Delete\nstorage: {deletion: Delete}\nrollout: {memberTimeout: 9m}"));
@@ -79,7 +79,7 @@ class SpecReaderTest {
         assertThat(spec.storage().deletionPolicy()).isEqualTo(DeletionPolicy.Delete);
         assertThat(spec.rollout().progressDeadline()).isEqualTo(Duration.ofMinutes(9));
 
-        // And a field with both names is refused, since only a person knows which one is meant
+        // Setting both names is rejected, because the intended value is ambiguous
         assertThat(Specs.read(Specs.with("deletion: Delete\ndeletionPolicy: Orphan"))
                         .violations())
                 .singleElement()
@@ -88,13 +88,13 @@ class SpecReaderTest {
     }
 
     @Test
-    void filesOfTheFormerVersionMeanTheSame() {
+    void previousApiVersionHasTheSameMeaning() {
         ParsedCommit parsed = Specs.read(Specs.FULL);
 
-        ParsedCommit former = Specs.read(Specs.FULL.replace("ensembled.dev/v1beta1", "ensembled.dev/v1alpha1"));
+        ParsedCommit previous = Specs.read(Specs.FULL.replace("ensembled.dev/v1beta1", "ensembled.dev/v1alpha1"));
 
-        assertThat(former).isEqualTo(parsed);
-        assertThat(former.ensembles()).hasSize(1);
+        assertThat(previous).isEqualTo(parsed);
+        assertThat(previous.ensembles()).hasSize(1);
     }
 
     @Test
@@ -115,7 +115,7 @@ class SpecReaderTest {
     }
 
     @Test
-    void digitsOfSettingsAreKeptAsWritten() {
+    void configNumbersAreKeptAsWritten() {
         assertThat(Specs.read(Specs.FULL)
                         .ensembles()
                         .get(0)
@@ -165,7 +165,7 @@ class SpecReaderTest {
     }
 
     @Test
-    void severalDocumentsAreReadAndForeignOnesAreNoted() {
+    void multipleDocumentsAreReadAndOtherKindsAreNoted() {
         // Given
         String text = "# comment\n---\n" + Specs.minimal("a") + "---\nkind: ConfigMap\ndata: {a: 1, a: 2}\n---\n\n---\n"
                 + Specs.minimal("b") + "--- # values of a chart\nreplicas: 3\n---\njust text\n";
@@ -192,7 +192,7 @@ class SpecReaderTest {
     }
 
     @Test
-    void aSyntaxErrorInOneDocumentHidesNoOther() {
+    void syntaxErrorDoesNotHideOtherDocuments() {
         // Given
         String broken =
                 """
@@ -244,7 +244,7 @@ class SpecReaderTest {
     }
 
     @Test
-    void secondDocumentOfAnEnsembleIsRefusedEvenIfOneIsInvalid() {
+    void duplicateDefinitionsAreRejectedEvenIfOneIsInvalid() {
         // Given
         SourceFile first = SourceFile.of("a.yaml", Specs.minimal("same"));
         SourceFile second = SourceFile.of("b.yaml", Specs.minimal("same").replace("voters: 3", "voters: 2"));
@@ -266,7 +266,7 @@ class SpecReaderTest {
     }
 
     @Test
-    void refusedFileIsAViolationIfItNamesOurKind() {
+    void unreadableFileIsAViolationIfItDeclaresAnEnsemble() {
         // When
         byte[] ours = Specs.minimal("kafka").getBytes(StandardCharsets.UTF_16);
         ParsedCommit parsed = new SpecReader("zookeeper", Set.of())

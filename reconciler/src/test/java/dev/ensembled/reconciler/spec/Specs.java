@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Texts that the tests of this package start from. */
+/** Spec fixtures for the tests of this package. */
 public final class Specs {
     static final String FILE = "ensembles/kafka.yaml";
 
@@ -102,7 +102,7 @@ public final class Specs {
         return new SpecReader("zookeeper", policy).read(List.of(SourceFile.of(FILE, text)));
     }
 
-    /** A policy that differs from the default in these two values. */
+    /** The default policy with these two values replaced. */
     public static Policy policy(Policy.PodSecurity podSecurity, Policy.JvmOptions jvmOptions) {
         return new Policy(
                 Set.of(), Optional.empty(), podSecurity, jvmOptions, Set.of(), Set.of(), Policy.Exposure.CLUSTER);

@@ -18,19 +18,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The field or value that validation suggests for a typo is one that it accepts. */
+/** Every correction that validation suggests for a typo must itself be valid. */
 class SuggestedFieldsTest {
-    private static final Pattern MEANT = Pattern.compile("did you mean ([\\w./]+)\\?");
+    private static final Pattern SUGGESTION = Pattern.compile("did you mean ([\\w./]+)\\?");
 
     private static Optional<String> suggestion(String text) {
-        return MEANT.matcher(Specs.read(text).violations().toString())
+        return SUGGESTION
+                .matcher(Specs.read(text).violations().toString())
                 .results()
                 .map(found -> found.group(1))
                 .findFirst();
     }
 
     @Test
-    void correctionOfEachWordOfAFullSpecIsValid() {
+    void suggestionForEveryTypoInAFullSpecIsValid() {
         int followed = 0;
         for (MatchResult word : Pattern.compile("(?<![\\w./-])[A-Za-z][\\w./]+")
                 .matcher(Specs.FULL)
@@ -59,7 +60,7 @@ class SuggestedFieldsTest {
 
     @ParameterizedTest
     @MethodSource("podObjects")
-    void suggestedFieldOfAPodIsNotForbidden(Class<?> type, String lines) {
+    void suggestedPodFieldIsAllowed(Class<?> type, String lines) {
         List<String> suggested = new ArrayList<>();
         for (Field field : type.getDeclaredFields()) {
             suggestion(Specs.with(lines.formatted(field.getName() + "x"))).ifPresent(suggested::add);

@@ -12,7 +12,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Mistakes of people who write YAML: the line at fault, which is often not the one where a parser stops, and what to do. */
+/**
+ * Common YAML mistakes must be reported with a remedy and at the right line, which is often not where the parser stops.
+ */
 class SyntaxErrorsTest {
     private static final String VALID =
             """
@@ -40,7 +42,10 @@ class SyntaxErrorsTest {
                         "settle: 5s",
                         "windows:\n    -cron: 0 2 * * *\n     duration: 2h",
                         "13:6: spec.rollout: not valid YAML: a space is missing after \"-\""),
-                arguments("5s", "[5s]]", "12:17: spec.rollout: not valid YAML: this bracket has no opening bracket: remove it"),
+                arguments(
+                        "5s",
+                        "[5s]]",
+                        "12:17: spec.rollout: not valid YAML: this bracket has no opening bracket: remove it"),
                 arguments("config:", "config", "8:3: spec: not valid YAML: neither a field"),
                 arguments(
                         "voters: 3",
@@ -67,7 +72,10 @@ class SyntaxErrorsTest {
                         "  voters: 3\n",
                         "<<<<<<< HEAD\n  voters: 3\n=======\n  voters: 5\n>>>>>>> branch\n",
                         "7:1: spec: not valid YAML: this line is a merge conflict marker"),
-                arguments("  config", "=======\n  config", "8:1: spec: not valid YAML: this line is a merge conflict marker"),
+                arguments(
+                        "  config",
+                        "=======\n  config",
+                        "8:1: spec: not valid YAML: this line is a merge conflict marker"),
                 arguments("  voters", " voters", "7:2: not valid YAML: the indentation does not match any line above"),
                 arguments(
                         "  rollout",
@@ -82,8 +90,7 @@ class SyntaxErrorsTest {
                         "3.9.5\n",
                         "\"3.9.5\n  image: \"a\"\n",
                         "6:12: spec: not valid YAML: the quote that begins here ends"),
-                arguments(
-                        "5s", "'it's'", "12:17: spec.rollout: not valid YAML: there is text after the closing quote"),
+                arguments("5s", "'it's'", "12:17: spec.rollout: not valid YAML: there is text after the closing quote"),
                 arguments("5s", "[5s", "12:13: spec.rollout.settle[1]: not valid YAML: the bracket that opens here"),
                 arguments(
                         "5s",
@@ -98,7 +105,7 @@ class SyntaxErrorsTest {
 
     @ParameterizedTest
     @MethodSource("mistakes")
-    void mistakeIsNamedWhereItIs(String right, String wrong, String expected) {
+    void mistakeIsReportedAtItsLocation(String right, String wrong, String expected) {
         List<Violation> violations = Specs.read(VALID.replace(right, wrong)).violations();
 
         assertThat(violations).anySatisfy(violation -> assertThat(violation.line() + ":" + violation.column() + ": "
@@ -106,9 +113,9 @@ class SyntaxErrorsTest {
                 .startsWith(expected));
     }
 
-    /** Old editors of the Mac end lines with a carriage return alone. */
+    /** Old Mac editors end lines with a bare carriage return. */
     @Test
-    void linesAreCountedAsTheyAreEnded() {
+    void carriageReturnCountsAsALineBreak() {
         String text = (VALID + "---\n" + VALID.replace("main-zk", "other-zk").replace("voters: 3", "voters: 2"))
                 .replace('\n', '\r');
 
@@ -117,7 +124,7 @@ class SyntaxErrorsTest {
     }
 
     @Test
-    void longLinesAreExamined() {
+    void longLinesDoNotCauseAnException() {
         String kind = "kind: ZooKeeperEnsemble\n";
         for (String part : List.of(" ", "-", "- ", "a", "\u00a0", "\u00a0 ", ":", "a-", "<")) {
             String line = part.repeat(100_000 / part.length());

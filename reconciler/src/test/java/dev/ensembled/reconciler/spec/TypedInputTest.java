@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What has one meaning is accepted, and stored in the form that the CRD admits. Anything else is answered with the right form. */
+/** Unambiguous input is accepted and normalized to the CRD's format. Other input is rejected with the correct form. */
 class TypedInputTest {
     private static EnsembleSpec spec(String lines) {
         ParsedCommit read = Specs.read(Specs.with(lines));
@@ -25,7 +25,7 @@ class TypedInputTest {
         "@monthly, 0 0 1 * *",
         "0 3 ? * MON, 0 3 * * MON"
     })
-    void schedulesOfCronJobsAreAccepted(String written, String stored) {
+    void cronJobSchedulesAreAccepted(String written, String stored) {
         EnsembleSpec spec =
                 spec("backup: {cron: '%1$s'}\nrollout: {windows: [{cron: '%1$s', duration: 1h}]}".formatted(written));
 
@@ -49,7 +49,7 @@ class TypedInputTest {
                 "2026-12-24 04:00:00 +0100 CET",
                 "'Thu, 24 Dec 2026 03:00:00 GMT'"
             })
-    void timesWithOneMeaningAreAccepted(String written) {
+    void unambiguousTimesAreAccepted(String written) {
         assertThat(spec("restore:\n  backup: " + written).restore().backup()).isEqualTo("2026-12-24T03:00:00Z");
     }
 
@@ -80,7 +80,7 @@ class TypedInputTest {
             restore: {backup: 2026-02-30T03:00Z}    | there is no such day or time
             restore: {backup: a/b/20261224T030000Z.json} | write 20261224T030000Z, without the directories
             """)
-    void adviceKeepsWhatWasMeant(String lines, String advice) {
+    void advicePreservesTheUsersIntent(String lines, String advice) {
         assertThat(Specs.read(Specs.with(lines)).violations())
                 .singleElement()
                 .satisfies(violation -> assertThat(violation.message()).endsWith(advice));
@@ -131,7 +131,7 @@ class TypedInputTest {
                 "0 3 * * *",
                 "latest"
             })
-    void invisibleCharacterIsNamedInAnyValue(String value) {
+    void invisibleCharacterIsReportedInAnyValue(String value) {
         String text = Specs.with("backup: {cron: 0 3 * * *, timeZone: Europe/Berlin}\nrestore: {backup: latest}");
 
         assertThat(Specs.read(text.replace(value, "\u00a0" + value)).violations())

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A null in a pod template removes a default of ensembled, or is refused; it is never dropped without notice. */
+/** A null in a pod template either removes a default or is rejected. It is never silently dropped. */
 class UnsetTest {
     private static final String OPENSHIFT =
             "podTemplate: {spec: {securityContext: {runAsUser: null, runAsGroup: ~, fsGroup: }, containers:"
@@ -29,7 +29,7 @@ class UnsetTest {
     }
 
     @Test
-    void nullIsReadAsAnOmittedDefault() {
+    void nullUnsetsADefault() {
         assertThat(spec(OPENSHIFT).podTemplateUnset())
                 .containsExactly(
                         "spec.containers[zookeeper].resources.limits.memory",
@@ -40,7 +40,7 @@ class UnsetTest {
     }
 
     @Test
-    void omitDefaultsFieldEqualsTheNulls() {
+    void podTemplateUnsetIsEquivalentToNulls() {
         assertThat(spec("podTemplateUnset: [spec.securityContext.runAsUser, spec.affinity, spec.affinity]")
                         .podTemplateUnset())
                 .isEqualTo(spec("podTemplate: {spec: {affinity: null, securityContext: {runAsUser: null}}}")
@@ -48,7 +48,7 @@ class UnsetTest {
     }
 
     @Test
-    void omittedDefaultsSurviveTheStore() {
+    void unsetDefaultsSurviveSerialization() {
         KubernetesSerialization serialization = new KubernetesSerialization();
         ZooKeeperEnsemble resource =
                 Specs.read(Specs.with(OPENSHIFT)).ensembles().get(0).resource();
@@ -88,7 +88,7 @@ class UnsetTest {
                 "podTemplateUnset: [spec.securityContext.runAsUsers] | podTemplateUnset[0]: there is no default that can be removed here: remove it: did you mean spec.securityContext.runAsUser?",
                 "podTemplateUnset: [spec.securityContext.runAsNonRoot] | podTemplateUnset[0]: the default cannot be removed",
             })
-    void nullWithoutADefaultToOmitIsRefused(String lines, String words) {
+    void nullWithoutARemovableDefaultIsRejected(String lines, String expectedMessage) {
         ParsedCommit parsed = Specs.read(Specs.with(lines.strip()));
 
         assertThat(parsed.ensembles()).isEmpty();
@@ -96,13 +96,13 @@ class UnsetTest {
                 .singleElement()
                 .extracting(Violation::toString)
                 .asString()
-                .contains(words);
+                .contains(expectedMessage);
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"spec.securityContext.runAsNonRoot", "spec.containers[zookeeper].securityContext.capabilities"})
-    void fieldsOfTheRestrictedLevelCanBeOmittedBelowIt(String path) {
+    void restrictedDefaultsCanBeUnsetAtBaseline(String path) {
         String text = Specs.with("podTemplateUnset: ['" + path + "']");
 
         assertThat(Specs.read(text, Specs.policy(PodSecurity.BASELINE, JvmOptions.SAFE))

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** One violation at a time: a line or two of a spec, and the position, field and message that a user sees. */
+/** Each case is a line or two of a spec, with the position, field and message that the user sees. */
 class ViolationsTest {
 
     static Stream<Arguments> specs() {
@@ -39,7 +39,7 @@ class ViolationsTest {
                 arguments("deletionPolicy: no", "7:19: spec.deletionPolicy: must be Delete or Orphan, not a boolean"),
                 arguments("config: {forceSync: no}", "the value of no: put it in quotes"),
                 arguments("config: {tickTime: 2_000}", "the value of 2_000: write 2000"),
-                // fields of other tools, and other places
+                // fields from other tools, and misplaced fields
                 arguments("heapSize: 1Gi", "7:3: spec.heapSize: unknown field: use spec.jvm.heap"),
                 arguments("servers: 3", "7:3: spec.servers: unknown field: use spec.voters, and spec.observers for"),
                 arguments("nodeSelector: {a: b}", "unknown field: use spec.podTemplate.spec.nodeSelector"),
@@ -99,7 +99,7 @@ class ViolationsTest {
                         "7:10: spec.image: YAML tags such as tag:yaml.org,2002:str are not supported"),
                 arguments("jvm: {<<: {}}", "7:9: spec.jvm.<<: merge keys (<<) are not supported: repeat the fields"),
                 arguments("voters: 3", "7:3: spec.voters: is already set at line 6, column 3: remove one of the two"),
-                // fields that the API server checks, and nodes that have no such label
+                // fields that the API server checks, and misspelled node labels
                 arguments(
                         "placement: {required: true, spreadBy: [hostname, topology.kubernetes.io/zone]}",
                         "7:42: spec.placement.spreadBy[0]: no node has the label hostname: did you mean kubernetes.io/hostname?"),
@@ -167,7 +167,7 @@ class ViolationsTest {
                         "config: {secureClientPort: 1}",
                         "spec.config.secureClientPort: ensembled owns this key: spec.tls.client sets it"),
                 arguments("config: {server.1: x}", "7:12: spec.config.server.1: ensembled owns this key: the member"),
-                // how votes are counted
+                // groups and weights
                 arguments(
                         "config: {group.1: '1:2'}",
                         "7:12: spec.config: voters without a group: 3. If there are groups"),
@@ -274,7 +274,7 @@ class ViolationsTest {
                 arguments(
                         "config: {minSessionTimeout: 9, maxSessionTimeout: 8}",
                         "spec.config.minSessionTimeout: must not be greater than maxSessionTimeout (8)"),
-                // keys that no code reads
+                // keys that the server does not read
                 arguments(
                         "config: {jute.maxbuffer: 4194304}",
                         "7:12: spec.config.jute.maxbuffer: is a system property that zoo.cfg does not set: remove it,"
@@ -303,7 +303,7 @@ class ViolationsTest {
                 arguments(
                         "config: {SASLAuthenticationProvider.superPassword: x}",
                         "ensembled owns this key: only ensembled uses the super"),
-                // values with which ZooKeeper exits, or which it silently replaces
+                // values that make ZooKeeper exit, or that it silently replaces
                 arguments("config: {request_throttle_max_requests: many}", "7:43: spec.config.request_throttle_max_re"),
                 arguments(
                         "config: {globalOutstandingLimit: 3000000000}", "globalOutstandingLimit: must be a whole num"),
@@ -323,7 +323,7 @@ class ViolationsTest {
                 arguments(
                         "podTemplate: {metadata: {annotations: {a: \"\\b\"}}}",
                         "the character U+0008 is not allowed in"),
-                // system properties that no code reads
+                // system properties that the server does not read
                 arguments(
                         "jvm: {options: [-Dzookeeper.tickTime=5]}",
                         "spec.jvm.options[0]: the server reads tickTime from zoo.cfg, not from a system property: set"),
@@ -509,7 +509,7 @@ class ViolationsTest {
                 arguments(
                         "restore: {ensemble: kafka}",
                         "spec.restore.ensemble: must be a namespace and a name such as production"),
-                // what is allowed
+                // allow
                 arguments(
                         "allow: {evenVoter: true}",
                         "7:11: spec.allow.evenVoter: unknown field: did you mean evenVoters?"),
@@ -589,11 +589,11 @@ class ViolationsTest {
 
     @ParameterizedTest
     @MethodSource("specs")
-    void aSpecIsRefusedForOneReason(String specLines, String expected) {
-        assertRefused(Specs.with(specLines), expected);
+    void invalidSpecHasExactlyOneViolation(String specLines, String expected) {
+        assertRejected(Specs.with(specLines), expected);
     }
 
-    private static void assertRefused(String text, String expected) {
+    private static void assertRejected(String text, String expected) {
         // When
         ParsedCommit parsed = Specs.read(text);
 
@@ -695,12 +695,12 @@ class ViolationsTest {
 
     @ParameterizedTest
     @MethodSource("documents")
-    void aDocumentIsRefusedForOneReason(String text, String expected) {
-        assertRefused(text, expected);
+    void invalidDocumentHasExactlyOneViolation(String text, String expected) {
+        assertRejected(text, expected);
     }
 
     @Test
-    void harmlessRemarkIsANote() {
+    void harmlessProblemIsOnlyAWarning() {
         // Given
         String text =
                 Specs.with("image: registry.example/zookeeper:3.9.4\nconfig: {my.plugin.key: 1, forceSync: 'no'}");
@@ -775,7 +775,7 @@ class ViolationsTest {
                 arguments(
                         "storage: {deletionPolicy: Delete}",
                         ":7:29: spec.storage.deletionPolicy: the volumes of removed members are deleted on scale down"),
-                // fields without a value that would protect something
+                // empty fields that would protect something if they had a value
                 arguments("backup:", ":7:10: spec.backup: has no value and no effect: there are no backups. {} takes"),
                 arguments(
                         "backup: {cron: '0 3 1 * 1'}", "spec.backup.cron: begins on each day 1 of the month, and also"),
@@ -806,12 +806,18 @@ class ViolationsTest {
                 arguments(
                         "budget: {maxUnavailable: 0}",
                         "spec.budget.maxUnavailable: no server can be restarted with 0: a change that needs it waits"),
-                // images that change without a change of the spec
-                arguments("image: zookeeper", ":7:10: spec.image: the tag latest can point to a different version at any time"),
-                arguments("image: example:5000/a/zookeeper", "spec.image: the tag latest can point to a different version"),
+                // floating image tags
+                arguments(
+                        "image: zookeeper",
+                        ":7:10: spec.image: the tag latest can point to a different version at any time"),
+                arguments(
+                        "image: example:5000/a/zookeeper",
+                        "spec.image: the tag latest can point to a different version"),
                 arguments("image: zookeeper:latest", "spec.image: the tag latest can point to a different version"),
                 arguments("image: zookeeper:3.9", "spec.image: the tag 3.9 can point to a different version"),
-                arguments("image: zookeeper:3.9-jre-17", "spec.image: the tag 3.9-jre-17 can point to a different version"),
+                arguments(
+                        "image: zookeeper:3.9-jre-17",
+                        "spec.image: the tag 3.9-jre-17 can point to a different version"),
                 arguments(
                         "podTemplate: {spec: {containers: [{name: a, image: fluent/fluent-bit}]}}",
                         "spec.podTemplate.spec.containers[0].image: the tag latest can point to a different version"),
@@ -825,7 +831,7 @@ class ViolationsTest {
                 arguments(
                         window("0 2 1-7 * MON", "2h", "UTC"),
                         "windows[0].cron: opens on each day 1-7 of the month, and also on each MON of the week: as in"),
-                // former names
+                // deprecated names
                 arguments(
                         "deletion: Delete",
                         ":7:3: spec.deletion: is the deprecated name of spec.deletionPolicy: rename it"),
@@ -833,7 +839,7 @@ class ViolationsTest {
                         "storage: {deletion: Orphan}",
                         "spec.storage.deletion: is the deprecated name of spec.storage."),
                 arguments("rollout: {memberTimeout: 9m}", "is the deprecated name of spec.rollout.progressDeadline"),
-                // labels of nodes and pods
+                // node and pod labels
                 arguments(
                         "placement: {spreadBy: [topology.kubernetes.io/zones]}",
                         "no node has the label topology.kubernetes.io/zones: did you mean topology.kubernetes.io/zone?"),
@@ -884,7 +890,7 @@ class ViolationsTest {
     }
 
     @Test
-    void notesOfAnEnsembleComeBeforeWhatIsIgnored() {
+    void ensembleWarningsPrecedeNotesAboutIgnoredDocuments() {
         String others = "kind: Deployment\n---\n".repeat(20);
 
         ParsedCommit parsed = Specs.read(others + Specs.with("image: zookeeper"));

@@ -64,8 +64,8 @@ record ScheduleCheck(String verb, Findings findings) {
         Matcher zone = ZONE_PREFIX.matcher(text);
         Matcher clock = CLOCK.matcher(text);
         if (zone.matches()) {
-            return Optional.of("the time zone is a separate field: write timeZone: " + zone.group(1)
-                    + ", and cron: \"" + zone.group(2) + "\"");
+            return Optional.of("the time zone is a separate field: write timeZone: " + zone.group(1) + ", and cron: \""
+                    + zone.group(2) + "\"");
         }
         if (clock.matches()) {
             return Optional.of("write \"" + Integer.parseInt(clock.group(2)) + " " + Integer.parseInt(clock.group(1))

@@ -43,15 +43,16 @@ final class SyntaxError {
             new Cause("", "cannot start any token", false, "text that begins with this character must be in quotes"),
             new Cause("simple key", "", true, "neither a field (\"name: value\") nor an item of a list (\"- value\")"),
             new Cause(
-                    "",
-                    "are not allowed here",
-                    false,
-                    "a list must begin on a new line; text must be in quotes here"),
+                    "", "are not allowed here", false, "a list must begin on a new line; text must be in quotes here"),
             new Cause("", "<document start>", false, "a line with three dots has ended the document: remove it"),
             new Cause("", "found '}'", false, "this bracket has no opening bracket: remove it"),
             new Cause("", "found ']'", false, "this bracket has no opening bracket: remove it"),
             new Cause("", "found '-'", false, "a list item is not allowed among fields: indent it"),
-            new Cause("", "<block end>, but found '<", false, "the indentation does not match any line above: correct it"));
+            new Cause(
+                    "",
+                    "<block end>, but found '<",
+                    false,
+                    "the indentation does not match any line above: correct it"));
 
     private final List<String> lines;
     private final String context;

@@ -23,7 +23,7 @@ class CustomResourceDefinitionTest {
     }
 
     @Test
-    void theFormerVersionIsServedWithTheSameSchema() {
+    void previousVersionIsServedWithTheSameSchema() {
         List<CustomResourceDefinitionVersion> versions =
                 EnsembleSchema.definition().getSpec().getVersions();
 
@@ -33,9 +33,12 @@ class CustomResourceDefinitionTest {
         assertThat(versions.get(1).getSchema()).isEqualTo(versions.get(0).getSchema());
     }
 
-    /** An older daemon under this CRD would stop reconciling every ensemble: see {@link EnsembleSpec}. Never extend this list. */
+    /**
+     * A new default would stop an older daemon from reconciling any ensemble: see {@link EnsembleSpec}. Never extend
+     * this list.
+     */
     @Test
-    void theApiServerAddsNoFieldThatAReleasedDaemonDoesNotKnow() {
+    void crdDefaultsOnlyFieldsThatReleasedDaemonsKnow() {
         assertThat(defaulted(properties().get("spec"), ""))
                 .containsExactlyInAnyOrder(
                         "allow",
@@ -80,7 +83,7 @@ class CustomResourceDefinitionTest {
     }
 
     @Test
-    void everyOwnFieldOfTheStatusIsDescribed() {
+    void everyCustomStatusFieldIsDescribed() {
         Map<String, JSONSchemaProps> status = properties().get("status").getProperties();
 
         assertDescribed(status.get("memory"), "status.memory");

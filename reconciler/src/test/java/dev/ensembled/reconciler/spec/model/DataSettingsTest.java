@@ -16,7 +16,7 @@ class DataSettingsTest {
         "-Djute.maxbuffer=4194304,",
         "-Djute.maxbuffer=8388608,"
     })
-    void restoreNeedsAtLeastTheBufferOfTheBackup(String option, String missing) {
+    void restoreNeedsAtLeastTheBackupsMaxBuffer(String option, String missing) {
         EnsembleSpec spec = spec("jvm: {options: [" + option + "]}");
 
         assertThat(DataSettings.missing(Map.of("jute.maxbuffer", "0x400000"), spec)
@@ -28,7 +28,7 @@ class DataSettingsTest {
     @ValueSource(
             strings = {"config: {extendedTypesEnabled: true}", "jvm: {options: [-Dzookeeper.extendedTypesEnabled=true]}"
             })
-    void timeToLiveCountsInConfigAndAsAJvmOption(String setting) {
+    void ttlSettingIsFoundInConfigAndJvmOptions(String setting) {
         Map<String, String> needed = DataSettings.of(spec(setting));
 
         assertThat(needed).isEqualTo(Map.of("extendedTypesEnabled", "true"));

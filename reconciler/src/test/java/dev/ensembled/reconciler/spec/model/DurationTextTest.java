@@ -30,7 +30,7 @@ class DurationTextTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "5", "s", "5 s", "-5s", "5s5m", "PT5S", "1.5h", "5S", "9999999s", "5s\n"})
-    void invalidDurationIsRefused(String text) {
+    void invalidDurationIsRejected(String text) {
         assertThat(DurationText.parse(text)).isEmpty();
     }
 

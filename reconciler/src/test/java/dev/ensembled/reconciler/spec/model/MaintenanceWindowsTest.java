@@ -43,7 +43,7 @@ class MaintenanceWindowsTest {
         "0 2 * * MON, 2h, UTC, 2026-01-05T04:00:00Z, 2026-01-12T02:00:00Z",
         "0 2 * * 7, 2h, UTC, 2026-01-05T04:00:00Z, 2026-01-11T02:00:00Z",
         "0 2 * * 0, 2h, UTC, 2026-01-05T04:00:00Z, 2026-01-11T02:00:00Z",
-        // A day of the month or of the week, as in a crontab in which both are given.
+        // If both day fields are set, either may match, as in a crontab.
         "0 2 13 * 1, 2h, UTC, 2026-01-12T04:00:00Z, 2026-01-13T02:00:00Z",
         "0 2 13 * 1, 2h, UTC, 2026-01-13T04:00:00Z, 2026-01-19T02:00:00Z",
         "*/15 * * * *, 5m, UTC, 2026-01-05T02:07:00Z, 2026-01-05T02:15:00Z",
@@ -52,7 +52,7 @@ class MaintenanceWindowsTest {
         "0 0 * * 1, 168h, UTC, 2026-01-05T00:00:00Z, open",
         "0 0 * * 1, 168h, UTC, 2026-01-04T23:59:59Z, open",
         "0 0 * * 1, 167h, UTC, 2026-01-04T23:30:00Z, 2026-01-05T00:00:00Z",
-        // Over midnight, month and year.
+        // Across midnight, and the end of the month and year.
         "0 22 31 12 *, 4h, UTC, 2026-01-01T01:59:00Z, open",
         "0 22 31 12 *, 4h, UTC, 2026-01-01T02:00:00Z, 2026-12-31T22:00:00Z",
         "0 2 29 2 *, 1h, UTC, 2026-01-01T00:00:00Z, 2028-02-29T02:00:00Z",
@@ -64,7 +64,7 @@ class MaintenanceWindowsTest {
         // The day of the week is the day in that time zone.
         "0 8 * * 1, 2h, Asia/Tokyo, 2026-01-04T22:00:00Z, 2026-01-04T23:00:00Z",
     })
-    void aWindowOpensAtItsTimesAndClosesAfterItsDuration(
+    void windowOpensAtItsTimesAndClosesAfterItsDuration(
             String cron, String duration, String timeZone, Instant now, String expected) {
         assertThat(closedUntil(now, window(cron, duration, timeZone))).isEqualTo(expected);
     }
@@ -85,7 +85,7 @@ class MaintenanceWindowsTest {
         "0 4 * * *, 1h, 2026-03-29T01:30:00Z, 2026-03-29T02:00:00Z",
         "0 2 29 3 *, 1h, 2026-03-29T02:30:00Z, 2027-03-29T00:00:00Z",
     })
-    void anOpeningThatTheClockSkipsHappensAtTheChange(String cron, String duration, Instant now, String expected) {
+    void skippedOpeningTimeOpensAtTheClockChange(String cron, String duration, Instant now, String expected) {
         assertThat(closedUntil(now, window(cron, duration, "Europe/Berlin"))).isEqualTo(expected);
     }
 
@@ -104,7 +104,7 @@ class MaintenanceWindowsTest {
         "0 1 * * *, 3h, 2026-10-25T01:59:59Z, open",
         "0 1 * * *, 3h, 2026-10-25T02:00:00Z, 2026-10-26T00:00:00Z",
     })
-    void anOpeningThatTheClockShowsTwiceHappensOnce(String cron, String duration, Instant now, String expected) {
+    void repeatedOpeningTimeOpensOnce(String cron, String duration, Instant now, String expected) {
         assertThat(closedUntil(now, window(cron, duration, "Europe/Berlin"))).isEqualTo(expected);
     }
 
@@ -134,7 +134,7 @@ class MaintenanceWindowsTest {
     }
 
     @Test
-    void anyOpenWindowIsEnoughAndTheNextOpeningCounts() {
+    void anyOpenWindowSufficesAndTheEarliestOpeningWins() {
         Window night = window("0 2 * * *", "2h", "UTC");
         Window noon = window("0 12 * * *", "1h", "UTC");
 
@@ -147,7 +147,7 @@ class MaintenanceWindowsTest {
     }
 
     @Test
-    void refusedWindowIsNotOpen() {
+    void invalidWindowThrows() {
         assertThatThrownBy(() -> closedUntil(Instant.EPOCH, window("0 0 30 2 *", "1h", "UTC")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("the date does not exist");

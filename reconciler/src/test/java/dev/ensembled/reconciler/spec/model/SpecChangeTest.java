@@ -49,20 +49,20 @@ class SpecChangeTest {
     }
 
     @Test
-    void defaultThatIsWrittenOutIsNoChange() throws JsonProcessingException {
+    void explicitDefaultIsNotAChange() throws JsonProcessingException {
         assertThat(SpecChange.between(yaml("observers: 0"), yaml("deletionPolicy: Orphan")))
                 .isEmpty();
     }
 
     @Test
-    void metricsThatAreTurnedOnAreNamedByTheirPort() throws JsonProcessingException {
+    void enablingMetricsIsShownAsAPortChange() throws JsonProcessingException {
         assertThat(SpecChange.between(BEFORE, BEFORE.with(BEFORE.rollout()))).isEmpty();
         assertThat(SpecChange.between(yaml("observers: 0"), yaml("metrics: {}")))
                 .containsExactly(change("metrics.port", null, "7000"));
     }
 
     @Test
-    void elementsOfListsAreNamedByTheirName() throws JsonProcessingException {
+    void listElementsAreIdentifiedByName() throws JsonProcessingException {
         EnsembleSpec before =
                 yaml("podTemplate: {spec: {containers: [{name: a, image: 'x:1'}, {name: b, image: 'y:1'}]}}");
         EnsembleSpec after =
@@ -73,7 +73,7 @@ class SpecChangeTest {
     }
 
     @Test
-    void optionsAreOneValueInTheirOrder() throws JsonProcessingException {
+    void jvmOptionsAreComparedAsOneOrderedValue() throws JsonProcessingException {
         assertThat(SpecChange.between(
                         yaml("jvm: {options: [-XX:+UseSerialGC]}"), yaml("jvm: {options: [-XX:+UseG1GC, -Da=b]}")))
                 .containsExactly(change("jvm.options", "-XX:+UseSerialGC", "-XX:+UseG1GC -Da=b"));

@@ -73,7 +73,9 @@ public final class NodeLabelRule implements SpecRule {
     private static void warnIfMisspelled(String key, Location location, String path, Findings findings) {
         intendedLabel(key)
                 .ifPresent(known -> findings.note(
-                        location, path, "Kubernetes does not set the node label " + key + ": did you mean " + known + "?"));
+                        location,
+                        path,
+                        "Kubernetes does not set the node label " + key + ": did you mean " + known + "?"));
     }
 
     /** Returns the well-known label that was probably intended; empty for correct and custom labels. */

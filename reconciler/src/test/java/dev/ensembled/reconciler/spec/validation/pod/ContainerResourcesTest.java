@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rendered resources, compared with what an API server accepts, before any manifest is pushed to one. */
+/** Resources that the API server would reject must fail validation before any manifest is applied. */
 class ContainerResourcesTest {
 
     @ParameterizedTest
@@ -36,8 +36,10 @@ class ContainerResourcesTest {
                 "requests: {storage: 1Gi} | requests.storage: unknown container resource",
                 "requests: {kubernetes.io/x: 1} | unknown container resource",
             })
-    void invalidServerResourcesAreRefused(String resources, String words) {
-        assertRefused("podTemplate: {spec: {containers: [{name: zookeeper, resources: {" + resources + "}}]}}", words);
+    void invalidServerResourcesAreRejected(String resources, String expectedMessage) {
+        assertRejected(
+                "podTemplate: {spec: {containers: [{name: zookeeper, resources: {" + resources + "}}]}}",
+                expectedMessage);
     }
 
     @ParameterizedTest
@@ -50,11 +52,13 @@ class ContainerResourcesTest {
                 "limits: {memory: 0}                            | limits.memory: must be greater",
                 "requests: {example.com/gpu: 1}                 | must have a limit of the same amount",
             })
-    void invalidContainerResourcesAreRefused(String resources, String words) {
-        assertRefused(
-                "podTemplate: {spec: {containers: [{name: a, image: a, resources: {" + resources + "}}]}}", words);
-        assertRefused(
-                "podTemplate: {spec: {initContainers: [{name: a, image: a, resources: {" + resources + "}}]}}", words);
+    void invalidContainerResourcesAreRejected(String resources, String expectedMessage) {
+        assertRejected(
+                "podTemplate: {spec: {containers: [{name: a, image: a, resources: {" + resources + "}}]}}",
+                expectedMessage);
+        assertRejected(
+                "podTemplate: {spec: {initContainers: [{name: a, image: a, resources: {" + resources + "}}]}}",
+                expectedMessage);
     }
 
     @ParameterizedTest
@@ -96,7 +100,7 @@ class ContainerResourcesTest {
                 .isEqualTo("spec.jvm.heap");
     }
 
-    private static void assertRefused(String spec, String words) {
+    private static void assertRejected(String spec, String expectedMessage) {
         ParsedCommit parsed = Specs.read(Specs.with(spec));
 
         assertThat(parsed.ensembles()).isEmpty();
@@ -104,6 +108,6 @@ class ContainerResourcesTest {
                 .singleElement()
                 .extracting(Violation::toString)
                 .asString()
-                .contains(words);
+                .contains(expectedMessage);
     }
 }

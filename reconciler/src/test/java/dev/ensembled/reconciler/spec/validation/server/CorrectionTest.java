@@ -17,15 +17,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Writes every key and JVM option wrongly, follows the advice as a user would, and expects a valid spec. */
+/** Misspells and misplaces every key and JVM option, follows the advice as a user would, and expects a valid spec. */
 class CorrectionTest {
     private static final Pattern TO_OPTION = Pattern.compile("(?:add|use) (-D\\S+)");
     private static final Pattern TO_CONFIG =
             Pattern.compile("(?:did you mean|must be|not a key: use|set(?= \\S+ in spec.config)|reads) ([\\w.-]+)");
-    /** The advice says that the value has to change, or what else it requires. */
+    /** Matches advice that asks for a different value or an additional setting. */
     private static final Pattern ABOUT_VALUE = Pattern.compile("Its value must|But then|^the value of|^must be [^:]+$");
 
-    private static final Pattern MEANT = Pattern.compile("did you mean (\\w+)\\?");
+    private static final Pattern SUGGESTION = Pattern.compile("did you mean (\\w+)\\?");
     private static final List<String> OWNED =
             List.of("skipACL", "dataDir", "clientPort", "reconfigEnabled", "ssl.keyStore.location", "server.1");
 
@@ -58,7 +58,7 @@ class CorrectionTest {
                 option("-Dzookeeper." + typo(key) + "=" + value));
     }
 
-    /** The lines that the advice leads to; empty if it says to remove the setting or to change its value. */
+    /** The spec lines that result from the advice; empty if it says to remove the setting or change its value. */
     private static Optional<String> followed(String advice, String value) {
         Matcher toOption = TO_OPTION.matcher(advice);
         Matcher toConfig = TO_CONFIG.matcher(advice);
@@ -104,11 +104,11 @@ class CorrectionTest {
         int followed = 0;
         for (String[] words : javaOptions()) {
             String form = words[0].equals("switch") ? "-XX:+%s" : "-XX:%s=1";
-            Matcher intendedKey = MEANT.matcher(
+            Matcher suggestion = SUGGESTION.matcher(
                     rejections("3.9.5", option(form.formatted(typo(words[1])))).toString());
-            if (intendedKey.find()) {
+            if (suggestion.find()) {
                 followed++;
-                rejected.addAll(rejections("3.9.5", option(form.formatted(intendedKey.group(1)))));
+                rejected.addAll(rejections("3.9.5", option(form.formatted(suggestion.group(1)))));
             }
             String otherForm = words[0].equals("switch") ? "-XX:%s=1" : "-XX:+%s";
             if (rejections("3.9.5", option(otherForm.formatted(words[1])))

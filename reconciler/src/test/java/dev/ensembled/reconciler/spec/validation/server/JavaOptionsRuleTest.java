@@ -18,12 +18,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("integration")
 class JavaOptionsRuleTest {
-    private static final String OF_JAVA_8 = "jvm: {options: [-XX:+UseConcMarkSweepGC]}";
+    private static final String JAVA_8_OPTION = "jvm: {options: [-XX:+UseConcMarkSweepGC]}";
 
     @ParameterizedTest
     @ValueSource(strings = {"version: 3.9.5\n  image: registry.example/zookeeper:3.9.5", "version: 3.8.3"})
-    void anImageWithAnotherJavaMayKnowTheOption(String image) {
-        String spec = Specs.with(OF_JAVA_8).replace("version: 3.9.5", image);
+    void unknownOptionIsOnlyAWarningIfTheJavaVersionMayDiffer(String image) {
+        String spec = Specs.with(JAVA_8_OPTION).replace("version: 3.9.5", image);
 
         assertThat(Specs.read(spec).violations()).isEmpty();
         assertThat(Specs.read(spec).notes())
@@ -31,14 +31,14 @@ class JavaOptionsRuleTest {
     }
 
     @Test
-    void experimentalOptionIsAcceptedBehindTheOneThatUnlocksIt() {
+    void experimentalOptionIsAcceptedAfterTheUnlockOption() {
         String options = "jvm: {options: [-XX:+UnlockExperimentalVMOptions, -XX:G1NewSizePercent=5]}";
 
         assertThat(Specs.read(Specs.with(options)).violations()).isEmpty();
     }
 
     @Test
-    void listHasTheOptionsOfJava17() throws Exception {
+    void optionListMatchesJava17() throws Exception {
         assumeThat(Runtime.version().feature()).as("the Java of this build").isEqualTo(17);
         Process java = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

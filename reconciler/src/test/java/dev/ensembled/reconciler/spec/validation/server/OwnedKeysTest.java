@@ -24,14 +24,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The list of keys against the classes of real ZooKeeper servers: every key has a reader, and the key of every reader is
- * listed.
+ * Compares the key list with the classes of real ZooKeeper releases: every listed key is read, and every key that is
+ * read is listed.
  */
 class OwnedKeysTest {
     private static final String PREFIX = "zookeeper.";
     private static final String CONFIG = "org/apache/zookeeper/server/quorum/QuorumPeerConfig";
-    /** Completed by a suffix, or set by the system and not by people. */
-    private static final Set<String> NO_KEYS = Set.of("", "authProvider.", "ssl.", "ssl.quorum.", "version");
+    /** Prefixes, and keys that ZooKeeper sets itself. */
+    private static final Set<String> IGNORED_KEYS = Set.of("", "authProvider.", "ssl.", "ssl.quorum.", "version");
 
     private static final String PROVIDER_CLASS = "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider";
 
@@ -78,7 +78,7 @@ class OwnedKeysTest {
 
     private static boolean isRead(ServerKey key, ClassConstants constants) {
         return switch (key.where()) {
-            case FILE -> constants.of(CONFIG).contains(key.name()) || isOfMetricsProvider(key);
+            case FILE -> constants.of(CONFIG).contains(key.name()) || isMetricsProviderKey(key);
             case PROPERTY ->
                 constants.all().contains(PREFIX + key.name()) || key.name().equals("jute.maxbuffer.extrasize");
             case JVM -> constants.all().contains(key.name());
@@ -87,7 +87,7 @@ class OwnedKeysTest {
     }
 
     /** QuorumPeerConfig passes keys with this prefix on to the provider. */
-    private static boolean isOfMetricsProvider(ServerKeys.ServerKey key) {
+    private static boolean isMetricsProviderKey(ServerKeys.ServerKey key) {
         String prefix = "metricsProvider.";
         return key.name().startsWith(prefix) && PROVIDER.contains(key.name().substring(prefix.length()));
     }
@@ -99,7 +99,7 @@ class OwnedKeysTest {
         release.constants().all().stream()
                 .filter(constant -> constant.startsWith(PREFIX) && constant.matches("[\\w.-]*"))
                 .map(constant -> constant.substring(PREFIX.length()))
-                .filter(key -> !NO_KEYS.contains(key))
+                .filter(key -> !IGNORED_KEYS.contains(key))
                 .filter(key -> ServerKeys.of(key).isEmpty())
                 .filter(key -> OwnedKeys.whyOwned(key).isEmpty())
                 .forEach(unknown::add);
@@ -107,7 +107,7 @@ class OwnedKeysTest {
     }
 
     @Test
-    void headingNamesAKeyAndIsNoKey() {
+    void headingMapsToAKeyAndIsNotAKeyItself() {
         SortedMap<String, ServerKey> keys = ServerKeys.all();
         ServerKeys.headings().forEach((heading, key) -> {
             assertThat(keys).doesNotContainKey(heading);
@@ -116,7 +116,7 @@ class OwnedKeysTest {
     }
 
     @Test
-    void aKeyIsEitherOwnedOrOfTheList() {
+    void listedKeysAreNotOwned() {
         assertThat(ServerKeys.all().values())
                 .filteredOn(key -> key.where() != Where.ELSEWHERE)
                 .allSatisfy(key -> assertThat(OwnedKeys.whyOwned(key.name()))
@@ -125,7 +125,7 @@ class OwnedKeysTest {
     }
 
     @Test
-    void aKeyOfALaterVersionIsRefusedWithThatVersion() {
+    void keyOfALaterVersionIsRejectedAndNamesThatVersion() {
         String spec = Specs.with("config: {admin.restore.enabled: true, admin.enableServer: true}")
                 .replace("version: 3.9.5", "version: 3.8.6");
 
@@ -180,7 +180,7 @@ class OwnedKeysTest {
                 "jvm: {options: [\"-Da=\\uD800\"]}",
                 "podTemplate: {metadata: {annotations: {\"a\\e\": b}}}"
             })
-    void characterThatWouldBeLostOrMisreadIsRefused(String spec) {
+    void characterThatWouldBeLostOrMisreadIsRejected(String spec) {
         ParsedCommit parsed = Specs.read(Specs.with(spec));
 
         assertThat(parsed.ensembles()).isEmpty();

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** With which combinations servers serve ensembled was tried with real ones. */
+/** The combinations that let ensembled connect were determined with real servers. */
 class RequiredLoginRuleTest {
     private static final String USERS = "\ncredentials: {users: true}";
     private static final String SASL_PROVIDER =
@@ -30,11 +30,11 @@ class RequiredLoginRuleTest {
                         + "tls: {client: {authentication: Need, required: true}}",
                 "config: {enforce.auth.enabled: true, enforce.auth.schemes: 'x509,sasl'}\ntls: {client: {}}" + USERS
             })
-    void loginThatEnsembledHasMayBeRequired(String lines) {
+    void schemeThatEnsembledSupportsMayBeRequired(String lines) {
         assertThat(Specs.read(Specs.with(lines)).violations()).isEmpty();
     }
 
-    static Stream<Arguments> refused() {
+    static Stream<Arguments> rejected() {
         return Stream.of(
                 arguments(
                         "config: {sessionRequireClientSASLAuth: true}",
@@ -72,7 +72,7 @@ class RequiredLoginRuleTest {
 
     @ParameterizedTest
     @MethodSource
-    void refused(String lines, String message) {
+    void rejected(String lines, String message) {
         assertThat(Specs.read(Specs.with(lines)).violations())
                 .singleElement()
                 .extracting(Violation::toString)

@@ -21,7 +21,7 @@ class VoteCountingTest {
     private static final int VOTERS = 3;
 
     @Test
-    void groupsAndWeightsAreAcceptedWhereZooKeeperCanCountByThem() {
+    void groupsAndWeightsAreAcceptedExactlyIfZooKeeperAcceptsThem() {
         Random random = new Random(4);
         int accepted = 0;
         for (int round = 0; round < 500; round++) {
@@ -35,7 +35,7 @@ class VoteCountingTest {
             boolean valid = Specs.read(Specs.with(config)).violations().isEmpty();
 
             // Then
-            assertThat(valid).as(config).isEqualTo(votes.isEmpty() || zooKeeperCountsBy(votes));
+            assertThat(valid).as(config).isEqualTo(votes.isEmpty() || zooKeeperAccepts(votes));
             accepted += valid ? 1 : 0;
         }
         assertThat(accepted).isBetween(50, 450);
@@ -46,8 +46,8 @@ class VoteCountingTest {
         List<List<String>> groups = List.of(new ArrayList<>(), new ArrayList<>());
         for (int id = 1; id <= VOTERS + 1; id++) {
             // Usually correct: each voter once, no observer.
-            int wanted = id > VOTERS ? 0 : 1;
-            int times = random.nextInt(10) == 0 ? random.nextInt(3) : wanted;
+            int correctCount = id > VOTERS ? 0 : 1;
+            int times = random.nextInt(10) == 0 ? random.nextInt(3) : correctCount;
             for (int time = 0; time < times; time++) {
                 groups.get(random.nextInt(2)).add(String.valueOf(id));
             }
@@ -63,7 +63,7 @@ class VoteCountingTest {
         return votes;
     }
 
-    private static boolean zooKeeperCountsBy(Map<String, String> votes) {
+    private static boolean zooKeeperAccepts(Map<String, String> votes) {
         Properties properties = new Properties();
         IntStream.rangeClosed(1, VOTERS + 1)
                 .forEach(id -> properties.setProperty(
@@ -75,7 +75,7 @@ class VoteCountingTest {
             Map<Long, QuorumServer> voting = quorum.getVotingMembers();
             return quorum.containsQuorum(voting.keySet());
         } catch (ConfigException | RuntimeException e) {
-            // ZooKeeper refuses a voter without a group, and fails over an observer in a group.
+            // ZooKeeper rejects a voter without a group, and throws on an observer in a group.
             return false;
         }
     }
