@@ -8,6 +8,7 @@ import dev.ensembled.reconciler.rollout.change.FaultTolerance;
 import dev.ensembled.reconciler.rollout.change.Release;
 import dev.ensembled.reconciler.rollout.decision.Decision;
 import dev.ensembled.reconciler.rollout.lifecycle.Stop;
+import dev.ensembled.reconciler.rollout.situation.Mode;
 import dev.ensembled.reconciler.rollout.situation.Rejection;
 import dev.ensembled.reconciler.rollout.situation.Situation;
 import dev.ensembled.reconciler.spec.model.Backup;
@@ -83,7 +84,7 @@ final class Conditions {
         List<Condition> conditions =
                 new ArrayList<>(progress(rejected.map(text::beside).orElse(text)));
         Optional<Condition> stopped = stopped(situation, decision);
-        boolean runs = !Stop.isRecorded(situation);
+        boolean runs = situation.mode() != Mode.STOPPED;
         conditions.add(runs ? available(situation) : condition("Available", false, STOPPED, "the ensemble is stopped"));
         stopped.ifPresent(conditions::add);
         FaultTolerance.finding(situation, decision).map(this::tolerance).ifPresent(conditions::add);
@@ -147,7 +148,7 @@ final class Conditions {
      */
     private Optional<Condition> stopped(Situation situation, Decision decision) {
         Observed observed = situation.observed();
-        if (Stop.isRecorded(situation)) {
+        if (situation.mode() == Mode.STOPPED) {
             return Optional.of(
                     observed.instances().isEmpty()
                             ? condition(STOPPED, true, STOPPED, "no server runs")

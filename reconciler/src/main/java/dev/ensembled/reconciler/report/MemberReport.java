@@ -5,10 +5,10 @@ import dev.ensembled.reconciler.observed.Instance.Disk;
 import dev.ensembled.reconciler.observed.Member;
 import dev.ensembled.reconciler.observed.Server;
 import dev.ensembled.reconciler.plan.EffectiveState;
-import dev.ensembled.reconciler.rollout.lifecycle.Stop;
 import dev.ensembled.reconciler.rollout.repair.Evidence;
 import dev.ensembled.reconciler.rollout.repair.HungMember;
 import dev.ensembled.reconciler.rollout.repair.StrandedMembers;
+import dev.ensembled.reconciler.rollout.situation.Mode;
 import dev.ensembled.reconciler.rollout.situation.Situation;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.MemberStatus;
@@ -86,7 +86,7 @@ record MemberReport(Member member, Optional<MemberStatus> last, Situation situat
      * remembers the contradiction.
      */
     private String role() {
-        if (member.instance().isEmpty() && Stop.isRecorded(situation)) {
+        if (member.instance().isEmpty() && situation.mode() == Mode.STOPPED) {
             return MemberStatus.STOPPED;
         } else if (StrandedMembers.include(situation, member)) {
             return MemberStatus.STRANDED;

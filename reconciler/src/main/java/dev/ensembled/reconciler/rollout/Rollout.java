@@ -3,7 +3,6 @@ package dev.ensembled.reconciler.rollout;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.Observed;
 import dev.ensembled.reconciler.rollout.change.Change;
-import dev.ensembled.reconciler.rollout.change.Release;
 import dev.ensembled.reconciler.rollout.decision.Decision;
 import dev.ensembled.reconciler.rollout.lifecycle.DueBackup;
 import dev.ensembled.reconciler.rollout.lifecycle.Restoration;
@@ -12,29 +11,18 @@ import dev.ensembled.reconciler.rollout.lifecycle.Stop;
 import dev.ensembled.reconciler.rollout.repair.MissingPods;
 import dev.ensembled.reconciler.rollout.repair.Repair;
 import dev.ensembled.reconciler.rollout.situation.Bootstrap;
+import dev.ensembled.reconciler.rollout.situation.Mode;
 import dev.ensembled.reconciler.rollout.situation.Rejection;
 import dev.ensembled.reconciler.rollout.situation.Situation;
 import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Decides the next safe step for an ensemble, from one observation of it. Pure: the same observation gives the same decision. Rules are
- * those of docs/invariants.md.
+ * Decides the next safe step for an ensemble from one observation. Pure: the same observation gives the same decision. Rules are those of
+ * docs/invariants.md.
  *
- * <ol>
- *   <li>Create the {@linkplain MissingPods pods that the StatefulSet controller does not create}.
- *   <li>Prepare the {@linkplain Rollback rollback} that a person asks for, or cancel a restore.
- *   <li>{@linkplain Stop Stop} all servers, keep them stopped, or let them start again.
- *   <li>Record that the ensemble is about to be {@linkplain Bootstrap bootstrapped}, or {@linkplain Restoration restored}, while nothing of it
- *       exists.
- *   <li>Take a step of a {@linkplain Change#prepare change} that stops no server, such as the {@linkplain Release release} of a fix. A step that was
- *       rejected is passed over (rule 13).
- *   <li>While a backup is being {@linkplain Restoration restored}, do nothing else.
- *   <li>{@linkplain Repair Repair} the ensemble until it is at full strength, and a sanity test has shown that.
- *   <li>Take the next step of the {@linkplain Change change} that the spec asks for. Done, if there is none.
- * </ol>
- *
- * <p>{@linkplain DueBackup Backups} are decided beside these steps.
+ * <p>In every {@link Mode}, {@linkplain MissingPods pods that the StatefulSet controller does not create} come first. The mode then selects the
+ * rules, and the first rule that applies decides. {@linkplain DueBackup Scheduled backups} are decided separately.
  */
 public final class Rollout {
     private Rollout() {}
@@ -45,19 +33,33 @@ public final class Rollout {
     }
 
     public static Decision next(Situation situation) {
-        Decision decision = MissingPods.next(situation)
-                .or(() -> Rollback.next(situation))
-                .or(() -> Restoration.cancelled(situation))
-                .or(() -> Stop.next(situation, Change::prepare))
-                .or(() -> begin(situation))
-                .or(() -> Change.prepare(situation))
-                .or(() -> Restoration.next(situation))
-                .or(() -> Repair.next(situation))
-                .orElseGet(() -> Change.next(situation));
+        Decision decision = MissingPods.next(situation).orElseGet(() -> byMode(situation));
         return Rejection.of(situation, decision).orElse(decision);
     }
 
-    private static Optional<Decision> begin(Situation situation) {
+    private static Decision byMode(Situation situation) {
+        return switch (situation.mode()) {
+            case NEW, STARTING, RUNNING ->
+                Rollback.answer(situation)
+                        .or(() -> Stop.next(situation))
+                        .or(() -> chooseInitialData(situation))
+                        // These steps stop no server, and may release the fix that a repair needs.
+                        .or(() -> Change.prepare(situation))
+                        .or(() -> Repair.next(situation))
+                        .orElseGet(() -> Change.next(situation));
+            case STOPPED -> Rollback.answer(situation).orElseGet(() -> Stop.whileStopped(situation, Change::prepare));
+            case PREPARING_ROLLBACK -> Rollback.prepare(situation);
+            case RESTORING ->
+                Rollback.duringRestore(situation)
+                        .or(() -> Restoration.cancelled(situation))
+                        .or(() -> chooseInitialData(situation))
+                        .or(() -> Change.prepare(situation))
+                        .orElseGet(() -> Restoration.next(situation));
+        };
+    }
+
+    /** Records which data the servers will start with: an empty database, or a backup. A restore may still switch to a different source. */
+    private static Optional<Decision> chooseInitialData(Situation situation) {
         if (situation.refusal().isEmpty()) {
             return Restoration.begin(situation).or(() -> recordBootstrap(situation));
         }
@@ -68,10 +70,7 @@ public final class Rollout {
     }
 
     private static Optional<Decision> recordBootstrap(Situation situation) {
-        boolean doesNotExist = !situation.isBootstrapped()
-                && !Restoration.isBegun(situation)
-                && !Bootstrap.isRecorded(situation.observed().status());
-        return doesNotExist
+        return situation.mode() == Mode.NEW && !Bootstrap.isRecorded(situation.observed().status())
                 ? Optional.of(Bootstrap.begin(situation, "the ensemble does not exist yet"))
                 : Optional.empty();
     }

@@ -14,6 +14,7 @@ import dev.ensembled.reconciler.rollout.gate.GateCheck;
 import dev.ensembled.reconciler.rollout.gate.GateCheck.Closed;
 import dev.ensembled.reconciler.rollout.lifecycle.Stop;
 import dev.ensembled.reconciler.rollout.membership.Reconfiguration;
+import dev.ensembled.reconciler.rollout.situation.Mode;
 import dev.ensembled.reconciler.rollout.situation.Rejection;
 import dev.ensembled.reconciler.rollout.situation.Rejection.Rule;
 import dev.ensembled.reconciler.rollout.situation.Situation;
@@ -108,7 +109,7 @@ public final class Change {
                 .filter(path -> !memory.chroots().contains(path))
                 .toList();
         if (missing.isEmpty()
-                || memory.restoreSource().isPresent()
+                || situation.mode() == Mode.RESTORING
                 || !situation.hasQuorum()
                 || situation.membership().filter(situation::isSanityTested).isEmpty()) {
             return Optional.empty();

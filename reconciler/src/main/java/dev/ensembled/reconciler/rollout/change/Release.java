@@ -15,7 +15,6 @@ import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
 import dev.ensembled.reconciler.rollout.decision.Gate;
 import dev.ensembled.reconciler.rollout.gate.DisruptionGates;
 import dev.ensembled.reconciler.rollout.gate.GateCheck;
-import dev.ensembled.reconciler.rollout.lifecycle.Restoration;
 import dev.ensembled.reconciler.rollout.lifecycle.Stop;
 import dev.ensembled.reconciler.rollout.situation.SanityFailures;
 import dev.ensembled.reconciler.rollout.situation.Situation;
@@ -153,29 +152,41 @@ public final class Release {
     }
 
     private Optional<Decision> closedGate() {
-        boolean isNew = !situation.isBootstrapped()
-                || (Restoration.isBegun(situation)
-                        && !situation.observed().status().wasBootstrapped());
-        if (isNew || situation.isTested(revision.id())) {
+        if (situation.isTested(revision.id())) {
             return Optional.empty();
         }
-        if (Stop.isRecorded(situation)) {
-            return awaitStart();
+        return switch (situation.mode()) {
+            case NEW -> Optional.empty();
+            case STOPPED -> situation.isBootstrapped() ? awaitStart() : Optional.empty();
+            case STARTING ->
+                failedCanary().or(this::awaitRollback).or(this::awaitStartUnlessFailed).or(this::awaitPermission);
+            case RUNNING, PREPARING_ROLLBACK -> failedCanary().or(this::awaitRollback).or(this::awaitPermission);
+            case RESTORING ->
+                situation.observed().status().wasBootstrapped()
+                        ? failedCanary().or(this::awaitRollback).or(this::awaitPermission)
+                        : Optional.empty();
+        };
+    }
+
+    private Optional<Decision> failedCanary() {
+        return isQuarantined()
+                ? Optional.of(new Decision.Wait(
+                        Gate.MEMBER_DOWN,
+                        "member " + canaries().get(0).id() + " has failed on this revision",
+                        Optional.empty()))
+                : Optional.empty();
+    }
+
+    private Optional<Decision> awaitRollback() {
+        if (!isStoppedByRollback()) {
+            return Optional.empty();
         }
-        if (isQuarantined()) {
-            return Optional.of(new Decision.Wait(
-                    Gate.MEMBER_DOWN,
-                    "member " + canaries().get(0).id() + " has failed on this revision",
-                    Optional.empty()));
-        }
-        if (isStoppedByRollback()) {
-            return heldByPeople(situation, others())
-                    .or(() -> Optional.of(
-                            new Decision.Wait(Gate.RESTORE, "a rollback is in progress", Optional.empty())));
-        }
-        if (isStarting()) {
-            return awaitStart();
-        }
+        return heldByPeople(situation, others())
+                .or(() -> Optional.of(new Decision.Wait(Gate.RESTORE, "a rollback is in progress", Optional.empty())));
+    }
+
+    /** A fix needs no permission. Any other change waits for a requested stop, the pause, the window, the approval and the backup. */
+    private Optional<Decision> awaitPermission() {
         if (isFix()) {
             return Optional.empty();
         }
@@ -191,18 +202,12 @@ public final class Release {
                 Optional.empty()));
     }
 
-    /**
-     * Whether all servers are starting at once, after a stop or a restore, or for all that a lost status tells. Once each has its instance, the failure of
-     * one ends that, since the release may be its fix.
-     */
-    private boolean isStarting() {
+    /** Once every server has its pod, the failure of one server ends the wait, because the release may be its fix. */
+    private Optional<Decision> awaitStartUnlessFailed() {
         List<Member> members = situation.counted();
-        boolean isDown = situation.observed().status().sanityTested() == null
-                && !Restoration.isBegun(situation)
-                && members.stream().noneMatch(Member::isHealthy);
-        return isDown
-                && (members.stream().noneMatch(this::hasFailed)
-                        || members.stream().anyMatch(member -> member.instance().isEmpty() && !hasFailed(member)));
+        boolean mayStillStart = members.stream().noneMatch(this::hasFailed)
+                || members.stream().anyMatch(member -> member.instance().isEmpty() && !hasFailed(member));
+        return mayStillStart ? awaitStart() : Optional.empty();
     }
 
     /** Until they serve again, all servers would start on this revision at once, and none has tested it. */

@@ -13,7 +13,7 @@ import dev.ensembled.reconciler.plan.RestartReason;
 import dev.ensembled.reconciler.rollout.decision.Decision;
 import dev.ensembled.reconciler.rollout.decision.EnsembleStep;
 import dev.ensembled.reconciler.rollout.decision.Gate;
-import dev.ensembled.reconciler.rollout.lifecycle.Restoration;
+import dev.ensembled.reconciler.rollout.situation.Mode;
 import dev.ensembled.reconciler.rollout.situation.Rejection;
 import dev.ensembled.reconciler.rollout.situation.Situation;
 import java.time.Instant;
@@ -75,7 +75,7 @@ final class VolumeGrowth {
     static Optional<Decision> begin(Situation situation) {
         Set<Integer> instances = situation.observed().instances();
         Filling.State filling = situation.observed().backups().filling().state();
-        boolean isNotRestored = Restoration.isBegun(situation)
+        boolean isNotRestored = situation.mode() == Mode.RESTORING
                 && (filling == Filling.State.FAILED || filling == Filling.State.NOT_BEGUN);
         boolean missing = situation.observed().volumes().stream()
                 .anyMatch(volume ->

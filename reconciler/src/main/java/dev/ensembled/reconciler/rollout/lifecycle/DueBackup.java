@@ -42,7 +42,7 @@ public final class DueBackup {
         BackupSpec spec = desired.spec().backup();
         Optional<BackupStatus> known = observed.backups().status();
         if (spec == null
-                || observed.status().memory().keepsStopped()
+                
                 || !isQuiet(Situation.of(desired, observed, now), decision)
                 || known.filter(status -> status.running() == null).isEmpty()) {
             return Optional.empty();
@@ -84,11 +84,11 @@ public final class DueBackup {
                         .filter(gate -> gate.waitsFor() == WaitsFor.PEOPLE
                                 || isLongHeld(gate, situation.observed(), situation.now()))
                         .isPresent();
-        return decision.isDone()
-                || (isHeld
-                        && situation.observed().leader().isPresent()
-                        && !Restoration.isBegun(situation)
-                        && !Rollback.isInProgress(situation));
+        return switch (situation.mode()) {
+            case NEW, STARTING, RUNNING ->
+                decision.isDone() || (isHeld && situation.observed().leader().isPresent());
+            case STOPPED, PREPARING_ROLLBACK, RESTORING -> false;
+        };
     }
 
     /** Such a member, as one for which there is no node, will not sync with the leader soon. */

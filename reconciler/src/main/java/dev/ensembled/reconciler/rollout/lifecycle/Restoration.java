@@ -16,6 +16,7 @@ import dev.ensembled.reconciler.rollout.decision.Epochs;
 import dev.ensembled.reconciler.rollout.decision.Gate;
 import dev.ensembled.reconciler.rollout.decision.StatusStep;
 import dev.ensembled.reconciler.rollout.situation.Bootstrap;
+import dev.ensembled.reconciler.rollout.situation.Mode;
 import dev.ensembled.reconciler.rollout.situation.Situation;
 import dev.ensembled.reconciler.rollout.situation.VolumeCommands;
 import dev.ensembled.reconciler.spec.model.BackupSpec;
@@ -51,15 +52,11 @@ public final class Restoration {
 
     private Restoration() {}
 
-    public static boolean isBegun(Situation situation) {
-        return situation.observed().status().memory().restoreSource().isPresent();
-    }
-
     /** Begins with the backup that the spec of a new ensemble names. Until it is restored, another one may be named. */
     public static Optional<Decision> begin(Situation situation) {
         RestoreSpec wanted = situation.desired().spec().restore();
         EnsembleStatus status = situation.observed().status();
-        if (isBegun(situation)) {
+        if (situation.mode() == Mode.RESTORING) {
             // Volumes are made when the backup was found, and from then on they may have its data
             if (!status.wasBootstrapped()
                     && wanted == null
@@ -167,12 +164,9 @@ public final class Restoration {
         return situation.desired().requests().restore().filter(Requests::cancelsRestore);
     }
 
-    /** While a backup is being restored, nothing else is done. */
-    public static Optional<Decision> next(Situation situation) {
-        return situation.observed().status().memory().restoreSource().map(from -> next(situation, from));
-    }
-
-    private static Decision next(Situation situation, RestoreSource from) {
+    /** Returns the next step of the restore in progress, or the gate that holds it. */
+    public static Decision next(Situation situation) {
+        RestoreSource from = situation.observed().status().memory().restoreSource().orElseThrow();
         Replicas replicas = situation.observed().replicas();
         if (replicas.count() > 0) {
             return new Decision.Act(

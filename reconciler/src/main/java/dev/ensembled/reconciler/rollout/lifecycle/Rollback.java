@@ -9,6 +9,7 @@ import dev.ensembled.reconciler.rollout.decision.Epochs;
 import dev.ensembled.reconciler.rollout.decision.Fingerprint;
 import dev.ensembled.reconciler.rollout.decision.Gate;
 import dev.ensembled.reconciler.rollout.decision.StatusStep;
+import dev.ensembled.reconciler.rollout.situation.Mode;
 import dev.ensembled.reconciler.rollout.situation.Situation;
 import dev.ensembled.reconciler.spec.model.Backup;
 import dev.ensembled.reconciler.spec.model.BackupStatus;
@@ -50,10 +51,10 @@ public final class Rollback {
     private final RollbackStatus rollback;
     private final Instant since;
 
-    private Rollback(Situation situation, RollbackStatus rollback) {
+    private Rollback(Situation situation) {
         this.situation = situation;
         this.memory = situation.observed().status().memory();
-        this.rollback = rollback;
+        this.rollback = memory.rollback();
         this.since = Instant.parse(rollback.since());
     }
 
@@ -61,18 +62,14 @@ public final class Rollback {
         return situation.observed().status().memory().rollingBack().isPresent();
     }
 
-    /** Returns what a rollback needs beyond the steps of a restore; empty if there is none, or the restore goes on. */
-    public static Optional<Decision> next(Situation situation) {
-        Memory memory = situation.observed().status().memory();
-        if (isInProgress(situation)) {
-            return new Rollback(situation, memory.rollback()).next();
-        }
+    /** Accepts or rejects a new request for a rollback; empty if there is none. */
+    public static Optional<Decision> answer(Situation situation) {
+        String handled = situation.observed().status().memory().handledRestore();
         return situation
                 .desired()
                 .requests()
                 .restore()
-                .filter(value -> RollbackRequest.isMeant(value) && !value.equals(memory.handledRestore()))
-                .filter(value -> !Restoration.isBegun(situation))
+                .filter(value -> RollbackRequest.isMeant(value) && !value.equals(handled))
                 .map(value -> answer(situation, value));
     }
 
@@ -98,7 +95,7 @@ public final class Rollback {
             return Optional.of("it was requested at " + request.made() + ", which is not within "
                     + ACCEPTED_WITHIN.toMinutes() + " minutes of the daemon's clock");
         }
-        if (Stop.isRecorded(situation)) {
+        if (situation.mode() == Mode.STOPPED) {
             return Optional.of("the ensemble is stopped: remove spec.stopped first");
         }
         // A resource that was created again has no record of a sanity test.
@@ -143,16 +140,33 @@ public final class Rollback {
                 .isPresent();
     }
 
-    private Optional<Decision> next() {
-        Optional<RollbackRequest> request = RollbackRequest.of(rollback.request());
-        if (Restoration.isBegun(situation) && !memory.canCancel()) {
-            // An old copy of the status was put on an ensemble that serves the restored data already.
-            return request.filter(this::servesRestoredData)
-                    .map(done -> new Decision.Act(new StatusStep.EndRestore(), "the servers have the backup already"));
+    /** Returns the next step of an accepted rollback whose restore has not begun, or cancels the rollback. */
+    public static Decision prepare(Situation situation) {
+        Rollback accepted = new Rollback(situation);
+        return accepted.cancelIfFailed().orElseGet(accepted::checkAndSaveData);
+    }
+
+    /** Returns the step that ends a rollback early; empty if the restore continues, or is not part of a rollback. */
+    public static Optional<Decision> duringRestore(Situation situation) {
+        if (!isInProgress(situation)) {
+            return Optional.empty();
         }
-        Optional<String> failure = request.isEmpty() ? Optional.of("its record is malformed") : failure(request.get());
-        return failure.map(why -> Restoration.cancel(situation, why))
-                .or(() -> Restoration.isBegun(situation) ? Optional.empty() : Optional.of(prepare()));
+        Rollback accepted = new Rollback(situation);
+        return accepted.memory.canCancel() ? accepted.cancelIfFailed() : accepted.endIfRestored();
+    }
+
+    private Optional<Decision> cancelIfFailed() {
+        return RollbackRequest.of(rollback.request())
+                .map(this::failure)
+                .orElse(Optional.of("its record is malformed"))
+                .map(why -> Restoration.cancel(situation, why));
+    }
+
+    /** An old copy of the status may have been put on an ensemble that already serves the restored data. */
+    private Optional<Decision> endIfRestored() {
+        return RollbackRequest.of(rollback.request())
+                .filter(this::servesRestoredData)
+                .map(done -> new Decision.Act(new StatusStep.EndRestore(), "the servers have the backup already"));
     }
 
     private boolean servesRestoredData(RollbackRequest request) {
@@ -176,7 +190,7 @@ public final class Rollback {
         if (filling.state() == Filling.State.FAILED) {
             return Optional.of(filling.detail());
         }
-        if (!Restoration.isBegun(situation)) {
+        if (situation.mode() == Mode.PREPARING_ROLLBACK) {
             return obstacle(situation, request).or(this::failedBackup);
         }
         if (situation.observed().replicas().count() == 0) {
@@ -204,7 +218,7 @@ public final class Rollback {
                 .map(failed -> "the present data was not saved: " + failed.message());
     }
 
-    private Decision prepare() {
+    private Decision checkAndSaveData() {
         Optional<BackupStatus> known = situation.observed().backups().status();
         Filling.State state = situation.observed().backups().filling().state();
         if (state == Filling.State.NOT_BEGUN) {

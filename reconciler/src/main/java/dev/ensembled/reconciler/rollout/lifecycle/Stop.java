@@ -15,6 +15,7 @@ import dev.ensembled.reconciler.rollout.decision.StatusStep;
 import dev.ensembled.reconciler.rollout.gate.DisruptionGates;
 import dev.ensembled.reconciler.rollout.gate.GateCheck;
 import dev.ensembled.reconciler.rollout.gate.GateCheck.Closed;
+import dev.ensembled.reconciler.rollout.situation.Mode;
 import dev.ensembled.reconciler.rollout.situation.Rejection;
 import dev.ensembled.reconciler.rollout.situation.Situation;
 import dev.ensembled.reconciler.spec.model.BackupStatus;
@@ -48,27 +49,28 @@ public final class Stop {
 
     private Stop() {}
 
-    /** Whether the stop was carried out, and no server may run. */
-    public static boolean isRecorded(Situation situation) {
-        return situation.observed().status().memory().keepsStopped();
-    }
-
     private static boolean isWanted(Situation situation) {
         return situation.desired().spec().stopped();
     }
 
-    /** Returns the decision for a stopped ensemble, or the step that stops it; empty if it goes on running. */
-    public static Optional<Decision> next(Situation situation, Rejection.Rule prepareObjects) {
-        if (isRecorded(situation)) {
-            return Optional.of(isWanted(situation) ? keepStopped(situation, prepareObjects) : start(situation));
-        }
+    /** Returns the step that stops a running ensemble; empty if no stop is requested, or the stop has to wait. */
+    public static Optional<Decision> next(Situation situation) {
         return Rejection.skipping(situation, List.of(Stop::requested))
                 .filter(decision -> decision.act().isPresent());
     }
 
+    /**
+     * Keeps a stopped ensemble stopped, or starts it.
+     *
+     * @param prepareObjects updates the objects while no server runs
+     */
+    public static Decision whileStopped(Situation situation, Rejection.Rule prepareObjects) {
+        return isWanted(situation) ? keepStopped(situation, prepareObjects) : start(situation);
+    }
+
     /** Returns the step that stops a running ensemble, or the gate that holds it; empty if other steps have to come first. */
     public static Optional<Decision> requested(Situation situation) {
-        if (!isWanted(situation) || Restoration.isBegun(situation)) {
+        if (!isWanted(situation)) {
             return Optional.empty();
         }
         Observed observed = situation.observed();
@@ -100,7 +102,7 @@ public final class Stop {
 
     /** Returns what holds the stop that the spec asks for, whatever is repaired meanwhile. */
     public static Optional<Decision> heldBy(Situation situation) {
-        return isWanted(situation) && !isRecorded(situation)
+        return isWanted(situation) && situation.mode() != Mode.STOPPED
                 ? unfinished(situation)
                         .<Decision>map(what ->
                                 new Decision.Wait(Gate.STOP, "the stop waits for the end of " + what, Optional.empty()))
@@ -137,11 +139,11 @@ public final class Stop {
 
     /** Returns the step that starts a stopped ensemble, also beside a refused spec; empty if it runs or stays stopped. */
     public static Optional<Decision> starting(Situation situation) {
-        return isRecorded(situation) && !isWanted(situation) ? Optional.of(START) : Optional.empty();
+        return situation.mode() == Mode.STOPPED && !isWanted(situation) ? Optional.of(START) : Optional.empty();
     }
 
     private static Optional<String> unfinished(Situation situation) {
-        if (situation.observed().status().memory().wantedData().isPresent()) {
+        if (situation.mode().replacesData()) {
             return Optional.of("the restore");
         }
         if (mayBeginToServe(situation)) {

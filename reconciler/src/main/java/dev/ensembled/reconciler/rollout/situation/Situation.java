@@ -48,6 +48,7 @@ public record Situation(
         Membership members,
         int replicas,
         List<Member> counted,
+        Mode mode,
         Set<Gate> ignoredGates) {
     private static final int NO_MEMBER = -1;
 
@@ -101,14 +102,14 @@ public record Situation(
                 .filter(member -> members.has(member.id())
                         || (desired.wants(member.id()) && desired.replicasUpTo(member.id()) <= replicas))
                 .toList();
-        return new Situation(desired, observed, plan, now, refusal, members, replicas, counted, Set.of());
+        return new Situation(desired, observed, plan, now, refusal, members, replicas, counted, Mode.of(observed, counted), Set.of());
     }
 
     /** Returns this situation with these gates open too. */
     public Situation ignoring(Set<Gate> gates) {
         Set<Gate> open = new HashSet<>(ignoredGates);
         open.addAll(gates);
-        return new Situation(desired, observed, plan, now, refusal, members, replicas, counted, Set.copyOf(open));
+        return new Situation(desired, observed, plan, now, refusal, members, replicas, counted, mode, Set.copyOf(open));
     }
 
     /** Where no server reports the membership, each server that is wanted or has an instance may be a member. */
