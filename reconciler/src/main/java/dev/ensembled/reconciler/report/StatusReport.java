@@ -145,7 +145,7 @@ public final class StatusReport {
                         .toList(),
                 rollout(),
                 before.sanityTested(),
-                Rebalancing.remember(situation, decision, memory().withChroots(chroots())),
+                Rebalancing.remember(situation, decision, Release.remember(situation, memory().withChroots(chroots()))),
                 before.driftRepairs(),
                 volumes(),
                 backup(),
@@ -267,7 +267,7 @@ public final class StatusReport {
     private String waitingRelease(Decision.Stalled stalled) {
         return Release.heldBy(situation)
                 .filter(gate -> stalled.gate() == Gate.SANITY_TEST
-                        || stalled.gate().toString().startsWith("member-"))
+                        || stalled.gate().isAboutMember())
                 .filter(gate -> gate.closedGate().orElseThrow().waitsFor() == WaitsFor.PEOPLE)
                 .map(gate -> ". A pushed change is not released yet: " + gate.reason())
                 .orElse("");

@@ -18,6 +18,7 @@ import dev.ensembled.reconciler.rollout.gate.GateCheck;
 import dev.ensembled.reconciler.rollout.lifecycle.Stop;
 import dev.ensembled.reconciler.rollout.situation.SanityFailures;
 import dev.ensembled.reconciler.rollout.situation.Situation;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Memory;
 import dev.ensembled.reconciler.spec.model.Requests;
@@ -306,20 +307,31 @@ public final class Release {
                 .anyMatch(since -> !since.isAfter(pushed));
     }
 
+    /** Returns the memory with the digest of the template that waits for its release, if any. */
+    public static Memory remember(Situation situation, Memory before) {
+        return before.withPendingTemplate(heldBy(situation)
+                .flatMap(gate -> situation.observed().revisions().wanted())
+                .map(Release::digest)
+                .orElse(null));
+    }
+
     /**
-     * Returns since when this revision has waited, by the status; empty if it was just pushed. That takes both a new spec and a new template: a template
-     * also changes with a Secret, and a spec with what no pod depends on.
+     * Returns since when this revision has waited; empty if it was just pushed. A push needs both a new spec and a new template, because a
+     * template also changes with a Secret, and a spec may change in fields that no pod depends on.
      */
     public static Optional<String> pendingSince(Situation situation, Revision revision) {
-        return situation
-                .observed()
-                .status()
-                .condition(PENDING)
-                .filter(condition -> condition.message().contains(digest(revision))
-                        || Objects.equals(
-                                condition.observedGeneration(),
-                                situation.desired().generation()))
+        EnsembleStatus status = situation.observed().status();
+        return status.condition(PENDING)
+                .filter(condition -> isAbout(condition, status.memory(), digest(revision))
+                        || Objects.equals(condition.observedGeneration(), situation.desired().generation()))
                 .map(Condition::lastTransitionTime);
+    }
+
+    /** If an older daemon wrote the status, or an older CRD pruned the field, the digest is only in the message. */
+    private static boolean isAbout(Condition pending, Memory memory, String digest) {
+        return memory.pendingTemplate() == null
+                ? pending.message().contains(digest)
+                : memory.pendingTemplate().equals(digest);
     }
 
     private Optional<Instant> downSince(Member member) {

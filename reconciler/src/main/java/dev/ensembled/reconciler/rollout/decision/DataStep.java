@@ -64,6 +64,11 @@ public sealed interface DataStep extends Step {
         }
 
         @Override
+        public List<?> subject() {
+            return List.of(writer, reader);
+        }
+
+        @Override
         public String describe() {
             return "sanity test: write through member " + writer + ", read back through member " + reader;
         }
@@ -94,6 +99,11 @@ public sealed interface DataStep extends Step {
         }
 
         @Override
+        public List<?> subject() {
+            return List.of(upgrade, rollback, stop);
+        }
+
+        @Override
         public String describe() {
             return "back up the data"
                     + upgrade.map(version -> " before the upgrade to " + version)
@@ -121,6 +131,11 @@ public sealed interface DataStep extends Step {
         @Override
         public StepKind kind() {
             return StepKind.CheckingBackup;
+        }
+
+        @Override
+        public List<?> subject() {
+            return List.of(from);
         }
 
         @Override
@@ -157,6 +172,11 @@ public sealed interface DataStep extends Step {
         public EnsembleStatus recordIn(EnsembleStatus status, Observed observed) {
             return status.withMembership(
                     membership.voters(), membership.observers(), Long.toHexString(epoch << Integer.SIZE));
+        }
+
+        @Override
+        public List<?> subject() {
+            return List.of(from);
         }
 
         @Override

@@ -50,25 +50,24 @@ public sealed interface EnsembleStep extends Step.OfPlatform {
             return repairs == 0 ? status : status.withMoreDriftRepairs(repairs);
         }
 
+        /** A StatefulSet that is rejected for its new pod template can still be written with the current template. */
+        @Override
+        public List<?> subject() {
+            return List.of(labels(false), labels(true), releases);
+        }
+
         @Override
         public String describe() {
-            return Stream.of(labels("apply ", false), labels("delete ", true))
+            return Stream.of(labels(false).map("apply "::concat), labels(true).map("delete "::concat))
                     .flatMap(Optional::stream)
                     .collect(joining("; "));
         }
 
-        /** A StatefulSet that is rejected for its new pod template can still be written with the present one. */
-        @Override
-        public String key() {
-            return releases ? describe() + ", with the pod template" : describe();
-        }
-
-        private Optional<String> labels(String verb, boolean surplus) {
+        private Optional<String> labels(boolean surplus) {
             return objects.stream()
                     .filter(object -> (object.state() == State.SURPLUS) == surplus)
                     .map(ObjectState::label)
-                    .reduce((all, label) -> all + ", " + label)
-                    .map(verb::concat);
+                    .reduce((all, label) -> all + ", " + label);
         }
     }
 
@@ -86,6 +85,11 @@ public sealed interface EnsembleStep extends Step.OfPlatform {
         @Override
         public StepKind kind() {
             return StepKind.WithdrawingRevision;
+        }
+
+        @Override
+        public List<?> subject() {
+            return List.of(to.id());
         }
 
         @Override
@@ -118,6 +122,11 @@ public sealed interface EnsembleStep extends Step.OfPlatform {
         }
 
         @Override
+        public List<?> subject() {
+            return List.of(change, affectedMember());
+        }
+
+        @Override
         public String describe() {
             return change.describe(member, to);
         }
@@ -147,6 +156,11 @@ public sealed interface EnsembleStep extends Step.OfPlatform {
         @Override
         public StepKind kind() {
             return StepKind.ScalingDown;
+        }
+
+        @Override
+        public List<?> subject() {
+            return members;
         }
 
         @Override
@@ -200,6 +214,11 @@ public sealed interface EnsembleStep extends Step.OfPlatform {
         }
 
         @Override
+        public List<?> subject() {
+            return List.of(volume.claim(), bytes);
+        }
+
+        @Override
         public String describe() {
             return "expand " + volume.claim() + " to " + bytes + " bytes";
         }
@@ -245,6 +264,11 @@ public sealed interface EnsembleStep extends Step.OfPlatform {
             Stream<String> created = Stream.concat(status.memory().chroots().stream(), Stream.of(path));
             return status.withMemory(
                     status.memory().withChroots(created.distinct().sorted().toList()));
+        }
+
+        @Override
+        public List<?> subject() {
+            return List.of(path);
         }
 
         @Override

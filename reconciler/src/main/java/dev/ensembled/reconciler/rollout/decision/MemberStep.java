@@ -37,6 +37,11 @@ public sealed interface MemberStep extends Step.OfPlatform {
         }
 
         @Override
+        public List<?> subject() {
+            return List.of(member, permit);
+        }
+
+        @Override
         public String describe() {
             return "permit member " + member + " to start "
                     + switch (permit) {
@@ -84,6 +89,11 @@ public sealed interface MemberStep extends Step.OfPlatform {
         @Override
         public StepKind kind() {
             return StepKind.RestartingMember;
+        }
+
+        @Override
+        public List<?> subject() {
+            return List.of(member, leader);
         }
 
         @Override
@@ -175,6 +185,11 @@ public sealed interface MemberStep extends Step.OfPlatform {
         }
 
         @Override
+        public List<?> subject() {
+            return List.of(member, leader);
+        }
+
+        @Override
         public String describe() {
             return "replace the volumes of member " + member + (leader ? " (leader)" : "");
         }
@@ -202,6 +217,11 @@ public sealed interface MemberStep extends Step.OfPlatform {
         @Override
         public StepKind kind() {
             return StepKind.ReplacingVolumes;
+        }
+
+        @Override
+        public List<?> subject() {
+            return List.of(member, node);
         }
 
         @Override

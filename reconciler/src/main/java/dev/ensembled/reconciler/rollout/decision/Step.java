@@ -22,9 +22,19 @@ public sealed interface Step permits Step.OfPlatform, StatusStep, DataStep {
     /** Describes for people what is done, and to what. */
     String describe();
 
-    /** Tells this step from others, when it is decided again after a rejection. */
+    /** The values that distinguish this step from others of its kind. They exclude what changes between two attempts, such as a pod's UID. */
+    default List<?> subject() {
+        return affectedMember().stream().toList();
+    }
+
+    /** Recognizes this step when it is decided again. */
+    default String identity() {
+        return kind() + subject().toString();
+    }
+
+    /** The key under which a rejection of this step is remembered. */
     default String key() {
-        return rebalances() ? REBALANCE_KEY : describe();
+        return rebalances() ? REBALANCE_KEY : identity();
     }
 
     /** Whether a rejection of the step blocks the spec. Other rejections are only mentioned in a reason. */

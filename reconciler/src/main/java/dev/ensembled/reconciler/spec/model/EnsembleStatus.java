@@ -245,6 +245,7 @@ public record EnsembleStatus(
      * @param stopped true from a requested stop until the servers may start again; otherwise null
      * @param rebalance the last rebalancing attempt; null if there was none or it succeeded
      * @param lostVolumes the volumes whose nodes were deleted since the voters were last spread
+     * @param pendingTemplate the digest of the pod template that the condition ReleasePending is about; otherwise null
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -277,8 +278,10 @@ public record EnsembleStatus(
                     RebalanceAttempt rebalance,
             @JsonPropertyDescription("PVCs whose nodes were deleted since the voters were last spread.")
                     @JsonInclude(JsonInclude.Include.NON_EMPTY)
-                    List<LostVolume> lostVolumes) {
-        public static final Memory NOTHING = new Memory(
+                    List<LostVolume> lostVolumes,
+            @JsonPropertyDescription("Digest of the pod template that waits for its release. Absent if none does.")
+                    String pendingTemplate) {
+        public static final Memory NOTHING = new Memory(null, 
                 null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
 
         public Memory {
@@ -367,6 +370,10 @@ public record EnsembleStatus(
             return with(copy -> copy.lostVolumes = lost);
         }
 
+        public Memory withPendingTemplate(String digest) {
+            return with(copy -> copy.pendingTemplate = digest);
+        }
+
         /** The rollback that is in progress. */
         public Optional<RollbackStatus> rollingBack() {
             return Optional.ofNullable(rollback).filter(RollbackStatus::inProgress);
@@ -401,7 +408,7 @@ public record EnsembleStatus(
                     copy.recovering,
                     copy.stopped,
                     copy.rebalance,
-                    copy.lostVolumes);
+                    copy.lostVolumes, copy.pendingTemplate);
         }
 
         /** A mutable copy of the components. */
@@ -422,6 +429,7 @@ public record EnsembleStatus(
             private Boolean stopped = Memory.this.stopped;
             private RebalanceAttempt rebalance = Memory.this.rebalance;
             private List<LostVolume> lostVolumes = Memory.this.lostVolumes;
+private String pendingTemplate = Memory.this.pendingTemplate;
         }
     }
 

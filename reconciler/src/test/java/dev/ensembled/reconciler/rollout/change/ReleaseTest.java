@@ -11,10 +11,12 @@ import dev.ensembled.reconciler.rollout.decision.Gate;
 import dev.ensembled.reconciler.rollout.situation.Situation;
 import dev.ensembled.reconciler.spec.model.BackupStatus;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
+import dev.ensembled.reconciler.spec.model.EnsembleStatus.Condition;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.Memory;
 import dev.ensembled.reconciler.spec.model.Requests;
 import dev.ensembled.reconciler.spec.model.RolloutSpec.Approval;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -133,6 +135,37 @@ class ReleaseTest {
         assertThat(next(scene.pushed("changed-by-a-secret"))).isEqualTo("member-out-of-memory");
         assertThat(next(scene.member(2).readySince(pushed.minusSeconds(5)).scene()))
                 .isEqualTo(RELEASE);
+    }
+
+    @Test
+    void pendingTemplateIsRecognizedByItsFieldOrElseByTheMessageOfAnOlderDaemon() {
+        Scene scene = unapproved().pushed("new");
+        Decision waits = Rollout.next(scene.desired(), scene.observed(), Scene.NOW);
+        EnsembleStatus status = StatusReport.of(
+                scene.observed().status(), scene.desired(), scene.observed(), waits, Optional.empty(), Scene.NOW);
+        Condition pending = status.condition(Release.PENDING).orElseThrow();
+        EnsembleStatus reworded = ofAnEarlierSpec(status, "reworded");
+        EnsembleStatus pruned =
+                ofAnEarlierSpec(status, pending.message()).withMemory(status.memory().withPendingTemplate(null));
+
+        assertThat(pendingSince(scene.reported(reworded))).contains(pending.lastTransitionTime());
+        assertThat(pendingSince(scene.reported(pruned))).contains(pending.lastTransitionTime());
+        assertThat(pendingSince(scene.pushed("newer").reported(reworded))).isEmpty();
+        assertThat(pendingSince(scene.reported(pruned))).isEmpty();
+    }
+
+    private static EnsembleStatus ofAnEarlierSpec(EnsembleStatus status, String message) {
+        Condition pending = status.condition(Release.PENDING).orElseThrow();
+        long earlier = pending.observedGeneration() - 1;
+        Condition changed = new Condition(
+                pending.type(), pending.status(), pending.reason(), message, pending.lastTransitionTime(), earlier);
+        return status.with(earlier, List.of(changed), status.rollout(), status.source());
+    }
+
+    private static Optional<String> pendingSince(Scene scene) {
+        return Release.pendingSince(
+                Situation.of(scene.desired(), scene.observed(), Scene.NOW),
+                scene.observed().revisions().wanted().orElseThrow());
     }
 
     @Test

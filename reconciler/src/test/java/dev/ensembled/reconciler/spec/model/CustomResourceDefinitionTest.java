@@ -107,7 +107,8 @@ class CustomResourceDefinitionTest {
                         "recovering",
                         "stopped",
                         "rebalance",
-                        "lostVolumes");
+                        "lostVolumes",
+"pendingTemplate");
     }
 
     private static Map<String, JSONSchemaProps> properties() {
