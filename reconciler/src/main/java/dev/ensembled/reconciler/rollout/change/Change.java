@@ -27,7 +27,7 @@ import java.util.Optional;
  *
  * <ol>
  *   <li>{@linkplain Release Release} the pod template, if that is allowed.
- *   <li>Apply the other objects that are missing, outdated, changed by another manager, or no longer wanted.
+ *   <li>Apply the other objects that are missing, outdated, changed by another manager, or no longer desired.
  *   <li>{@linkplain VolumeGrowth Expand} volumes.
  *   <li>Create chroots.
  * </ol>
@@ -36,14 +36,14 @@ import java.util.Optional;
  *
  * <ol>
  *   <li>Wait for the gates of a {@linkplain Stop stop}.
- *   <li>Take the next step {@linkplain Reconfiguration towards the wanted membership}, unless the leader has to be restarted before it
+ *   <li>Take the next step {@linkplain Reconfiguration towards the desired membership}, unless the leader has to be restarted before it
  *       accepts one; scale down replicas whose servers are no longer members.
  *   <li>{@linkplain VolumeGrowth Recreate the StatefulSet} when its volumes have grown; wait for the growth only if no member has to be
  *       restarted.
- *   <li>Stall if another certificate is to replace the present one, or other users, and cannot be used.
+ *   <li>Stall if a new certificate or a new set of users cannot be used.
  *   <li>Restart the next member of the {@linkplain Plan plan}: observers, followers, the leader last; it is evicted when the
  *       {@linkplain DisruptionGates disruption gates} are open for it. Before an {@linkplain Upgrade upgrade}, the data is backed up.
- *   <li>If every member is of the wanted revision: {@linkplain VolumeReplacement replace the volumes} of the next member whose volumes cannot
+ *   <li>If every member runs the desired revision: {@linkplain VolumeReplacement replace the volumes} of the next member whose volumes cannot
  *       become what the spec asks for; then {@linkplain Reconfiguration#closePlainPort close the client port without TLS}, if the spec asks for it.
  *   <li>{@linkplain Rebalancing Evict a follower} that shares its node or zone with too many voters.
  * </ol>
@@ -89,7 +89,7 @@ public final class Change {
                 .orElseGet(Decision.Done::new);
     }
 
-    /** Returns why it is not known which revision a new instance gets. */
+    /** Returns the gate that explains why the revision of new instances is unknown. */
     public static Decision awaitTarget(Situation situation) {
         return Rejection.any(situation)
                 .or(() -> GateCheck.firstClosed(List.of(DriftConflict.GATE), situation))
@@ -97,12 +97,15 @@ public final class Change {
                         Gate.REVISION, "the platform has not computed the desired revision yet", Optional.empty()));
     }
 
-    /** While a release is rejected, its objects stay as they are with the present pod template. */
+    /** While a release is rejected, the objects are applied with the current pod template. */
     private static Optional<Decision> applyObjects(Situation situation) {
         return situation.applying(situation.plan().objects(), false, "objects differ from the spec");
     }
 
-    /** Only in a membership that is known to commit writes, and never in data that a restore is about to replace. */
+    /**
+     * Creates a chroot only in a membership that is known to commit writes, and never in data that a restore is about
+     * to replace.
+     */
     private static Optional<Decision> createChroot(Situation situation) {
         Memory memory = situation.observed().status().memory();
         List<String> missing = situation.desired().spec().chroots().stream()
@@ -140,7 +143,7 @@ public final class Change {
                 .or(() -> Optional.of(scaleDown));
     }
 
-    /** Servers go on with the certificate that they have: this keeps no member from being healed, only from being restarted. */
+    /** Servers keep their current certificate, so a rejected renewal blocks restarts but not repairs. */
     private static Optional<Closed> renewalIsAccepted(Situation situation) {
         return situation.observed().certificates().stream()
                 .map(CertificateInUse::refusal)

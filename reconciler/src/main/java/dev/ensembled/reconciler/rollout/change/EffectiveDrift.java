@@ -12,8 +12,8 @@ import dev.ensembled.reconciler.spec.model.ImageTag;
 import java.util.Optional;
 
 /**
- * A server that was restarted because its effective state differed from the spec, and still differs: another restart
- * does not help. Nor does the first one, if the server runs the version that the tag of its image names.
+ * Stalls the rollout when a restart cannot fix a server's effective state. Either the server still differs from the
+ * spec after a restart, or it runs the version in its image's tag, which contradicts the spec.
  */
 final class EffectiveDrift {
     private EffectiveDrift() {}

@@ -18,16 +18,16 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Whether the quorum survives the loss of any one node, and of any one zone, where the voters are now. Whether they are healthy is not its
- * subject.
+ * Whether the quorum would survive the loss of any one node or zone, given the current placement of the voters. Their
+ * health is ignored.
  *
- * @param nodes by voter, for those that are scheduled
- * @param zones by voter; empty unless the spec spreads over zones, and the zone of every voter is known
+ * @param nodes the node of each scheduled voter
+ * @param zones the zone of each voter; empty unless the spec spreads over zones and every voter's zone is known
  */
 public record FaultTolerance(Quorum quorum, Map<Integer, String> nodes, Map<Integer, String> zones, Topology topology) {
     public static final String CONDITION = "FaultTolerant";
 
-    /** A node fails far more often than a zone: more than all voters in one zone count for less than one on a crowded node. */
+    /** Nodes fail far more often than zones, so one voter on a crowded node outweighs all voters sharing a zone. */
     private static final int WEIGHT_OF_A_NODE = 100;
 
     /** The reasons of the condition. */
@@ -39,7 +39,10 @@ public record FaultTolerance(Quorum quorum, Map<Integer, String> nodes, Map<Inte
         TooFewVoters,
         Unscheduled;
 
-        /** Whether the reason with this name calls for another placement, and is not how the cluster or the ensemble was sized. */
+        /**
+         * Whether the named reason calls for a different placement, rather than following from the size of the cluster
+         * or the ensemble.
+         */
         public static boolean isRisk(String name) {
             return SharedNode.name().equals(name) || SharedZone.name().equals(name);
         }
@@ -77,7 +80,7 @@ public record FaultTolerance(Quorum quorum, Map<Integer, String> nodes, Map<Inte
         return new FaultTolerance(quorum, nodes, byZone ? zones : Map.of(), topology);
     }
 
-    /** Whether the voters are to be spread over zones, and there is more than one to choose from. */
+    /** Whether the spec spreads voters over zones, and there is more than one zone. */
     boolean zonesCount() {
         return !zones.isEmpty() && areSeveral(zones, topology.nodes().stream().flatMap(node -> node.zone().stream()));
     }
@@ -123,7 +126,7 @@ public record FaultTolerance(Quorum quorum, Map<Integer, String> nodes, Map<Inte
                 .collect(joining("; "));
     }
 
-    /** The nodes or zones without which the others are no quorum, with their voters. */
+    /** Returns the nodes or zones whose loss would break the quorum, with their voters. */
     private Map<String, Set<Integer>> critical(Map<Integer, String> places) {
         Map<String, Set<Integer>> voters = new TreeMap<>();
         places.forEach((id, place) ->
@@ -137,8 +140,8 @@ public record FaultTolerance(Quorum quorum, Map<Integer, String> nodes, Map<Inte
     }
 
     /**
-     * How many voters are in nodes and zones that the quorum needs. The only zone of a cluster counts too, so that the number changes when
-     * a voter moves, and not when other nodes come and go.
+     * Scores how many voters are on nodes and in zones that the quorum depends on. A cluster's only zone counts too, so
+     * that the score changes when a voter moves, and not when other nodes come and go.
      */
     int crowding() {
         return WEIGHT_OF_A_NODE * crowding(nodes) + crowding(zones);

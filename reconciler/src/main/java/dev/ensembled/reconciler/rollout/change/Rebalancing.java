@@ -36,14 +36,16 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Evicts a follower when the voters are not {@linkplain FaultTolerance fault tolerant}, and it can run on a better node. The scheduler
- * chooses that node, and may put the pod back. So an eviction is repeated only after it has helped, or after someone else has replaced
- * another pod, changed the spec or asked for it: no eviction can cause the next one without end.
+ * Evicts a follower when the placement is not {@linkplain FaultTolerance fault tolerant} and a better node exists. The
+ * scheduler chooses the node, and may put the pod back where it was. To prevent an endless loop, an eviction is
+ * repeated only if the last one helped, or after someone replaces a different pod, changes the spec or requests it.
  *
- * <p>A follower on a local disk can move only by getting new volumes. The daemon does that only with {@code spec.storage.replacement: Rolling},
- * and only if the present ones replaced those of a deleted node: a member is rebuilt at once, on whichever node there is.
+ * <p>A follower on a local disk can move only by getting new volumes. The daemon allows that only with {@code
+ * spec.storage.replacement: Rolling}, and only if the current volumes replaced those of a deleted node, because such a
+ * member was rebuilt on whichever node was available.
  *
- * <p>The ensemble is as its spec asks for, so whatever holds the eviction leaves it Ready, and is reported with its fault tolerance.
+ * <p>The ensemble matches its spec, so it stays Ready while the eviction is blocked. The FaultTolerant condition
+ * reports the cause.
  */
 public final class Rebalancing {
     private final Situation situation;
@@ -77,7 +79,10 @@ public final class Rebalancing {
                 .isPresent();
     }
 
-    /** Whether the quorum is at risk and some node would be better for a voter, if it took pods and the volumes could follow. */
+    /**
+     * Whether the quorum is at risk and some node would be better for a voter, ignoring whether that node is
+     * schedulable and can reach the volumes.
+     */
     public static boolean couldHelp(Desired desired, Observed observed, Instant now) {
         Rebalancing rebalancing = new Rebalancing(Situation.of(desired, observed, now));
         FaultTolerance placement = rebalancing.placement;
@@ -99,7 +104,9 @@ public final class Rebalancing {
         return rebalancing.isNeeded() ? rebalancing.held() : Optional.empty();
     }
 
-    /** Returns the memory with the lost volumes, and with the attempt that this decision makes or without one that has helped. */
+    /**
+     * Records lost volumes and the eviction that this decision attempts. Forgets an earlier attempt once it has helped.
+     */
     public static Memory remember(Situation situation, Decision decision, Memory before) {
         Rebalancing rebalancing = new Rebalancing(situation);
         Memory memory = before.withLostVolumes(rebalancing.lostVolumes(before.lostVolumes(), decision));
@@ -126,7 +133,7 @@ public final class Rebalancing {
         return List.copyOf(byClaim.values());
     }
 
-    /** A stopgap need not be retained (docs/invariants.md, rule 9). */
+    /** A stopgap volume need not be retained (docs/invariants.md, rule 9). */
     private Step move(Member member, Instance instance) {
         List<RestartReason> reasons = List.of(RestartReason.REBALANCE);
         List<String> retained =
@@ -165,7 +172,7 @@ public final class Rebalancing {
         return Reason.isRisk(placement.finding().reason().name());
     }
 
-    /** A risk may show only later, when nodes can be read or another one is added. */
+    /** A risk may only become visible later, when nodes become readable or a node is added. */
     private boolean mayBeCrowded() {
         return !placement.nodes().isEmpty() && (placement.crowding() > 0 || !topology.isKnown());
     }
@@ -198,7 +205,10 @@ public final class Rebalancing {
                         + VolumeCommands.delete(situation, claims(member), List.of(instance.name())));
     }
 
-    /** The follower whose move costs least and helps most. Its own node has to take it back if no better one has room. */
+    /**
+     * Returns the follower whose move costs least and helps most. Its current node must be schedulable, in case no
+     * better node has room.
+     */
     private Optional<Member> candidate() {
         Set<String> spreadBy = Set.copyOf(situation.desired().spec().placement().spreadBy());
         boolean schedulerSpreads = spreadBy.contains(Topology.HOST) || placement.zonesCount();
@@ -227,7 +237,7 @@ public final class Rebalancing {
         return topology.nodes().stream().filter(Node::schedulable);
     }
 
-    /** A node upgrade pauses between two drains, so a drain counts for the progress deadline after its end. */
+    /** A node upgrade pauses between drains, so a drain still counts for one progress deadline after it finishes. */
     private Optional<String> drain() {
         return Stream.concat(topology.nodes().stream(), topology.removed().stream())
                 .filter(node -> node.drained().filter(this::isRecent).isPresent())
@@ -235,7 +245,7 @@ public final class Rebalancing {
                 .map(node -> "node " + node.name() + " is being drained, or was within the progress deadline");
     }
 
-    /** A daemon that has just started has seen no drain, but the pods that one has moved. */
+    /** A newly started daemon has not seen earlier drains, but it can see the young pods that they left. */
     private Optional<String> recentStart() {
         return situation.observed().members().stream()
                 .filter(member -> member.instance()
@@ -275,13 +285,16 @@ public final class Rebalancing {
                         situation.desired().generation() + ":$(date +%s)"));
     }
 
-    /** Earlier versions reported no nodes. Their CRD drops the nodes and the attempt, so with it a restart of the daemon repeats nothing either. */
+    /**
+     * Earlier versions reported no nodes. Their CRD prunes both the nodes and the attempt, so this check also keeps a
+     * daemon restart from repeating an eviction.
+     */
     private boolean predatesThisVersion() {
         return situation.observed().status().members().stream()
                 .anyMatch(member -> Boolean.TRUE.equals(member.ready()) && member.node() == null);
     }
 
-    /** Returns the attempt to evict this member now; with null, the record of a placement that is left alone. */
+    /** Returns the record of an attempt to evict this member. A null member records a placement that is left alone. */
     private RebalanceAttempt attempt(Integer evicted) {
         String instance = null;
         StringBuilder others = new StringBuilder();

@@ -32,21 +32,24 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Decides which pod template an ensemble has (docs/invariants.md, rule 14). A pod that is lost comes back from that template, also while the daemon
- * is down, so writing it is the release of a change.
+ * Decides which pod template an ensemble has (docs/invariants.md, rule 14). A lost pod is recreated from that template,
+ * even while the daemon is down, so writing the template releases a change.
  *
  * <ol>
- *   <li>A revert to the tested revision is released at once, and so is the template of an ensemble that has never served.
- *   <li>No other template is released while the servers are {@linkplain Stop stopped}, or starting all at once.
- *   <li>A revision whose first servers have failed is withdrawn, and not released again while they are down. They stay as they are: they are the
- *       evidence by which the ensemble stalls.
- *   <li>A push that is newer than the failure of a member may be its fix, and is released at once.
- *   <li>Any other change is released when the pause, the window, the first approval and the backup before an upgrade allow it. If they close
- *       again before any server has got it, it is withdrawn.
+ * <li>A revert to the tested revision is released at once, and so is the template of an ensemble that has never served.
+ * <li>No other template is released while the servers are {@linkplain Stop stopped}, or all starting at once.
+ * <li>A revision whose first servers have failed is withdrawn, and not released again while they are down. The failed
+ *     servers are kept as the evidence that stalls the ensemble.
+ * <li>A push that is newer than a member's failure may be its fix, and is released at once.
+ * <li>Any other change is released when the pause, the window, the first approval and the pre-upgrade backup allow it.
+ *     It is withdrawn if one of those gates closes again before any server runs it.
  * </ol>
  */
 public final class Release {
-    /** The condition that is true while a release waits. Its time tells whether a member failed before the push. */
+    /**
+     * The condition that is true while a release waits. Its transition time shows whether a member failed before or
+     * after the push.
+     */
     public static final String PENDING = "ReleasePending";
 
     private static final Set<Problem> FAILURES =
@@ -76,8 +79,8 @@ public final class Release {
     }
 
     /**
-     * Returns the step that saves the data before an upgrade, if a member has failed. Usually that waits until all members are healthy, but this one may
-     * need the release to become so.
+     * Returns the step that saves the data before an upgrade, if a member has failed. That step normally waits until
+     * all members are healthy, but the failed member may need the release to recover.
      */
     static Optional<Decision> saveData(Situation situation) {
         boolean isStuck = situation.observed().leader().isPresent()
@@ -97,7 +100,10 @@ public final class Release {
                 .closedGate());
     }
 
-    /** Returns what has to happen before a restart gives a member the wanted revision; empty if that is released. */
+    /**
+     * Returns the step or gate that must come before a restart onto the desired revision; empty if that revision is
+     * released.
+     */
     static Optional<Decision> pending(Situation situation) {
         return heldBy(situation).or(() -> next(situation));
     }
@@ -115,7 +121,9 @@ public final class Release {
                                 new Decision.Act(new EnsembleStep.Withdraw(tested, workload.version()), reason))));
     }
 
-    /** Whether a new instance would be better than this outdated one: it gets the wanted revision, or returns to the tested one. */
+    /**
+     * Whether replacing this outdated instance would move it to the desired revision, or back to the tested revision.
+     */
     public static boolean wouldHelp(Situation situation, OutdatedMember outdated) {
         return situation
                 .observed()
@@ -126,7 +134,7 @@ public final class Release {
                 .isPresent();
     }
 
-    /** Whether this member runs the wanted revision, which is not tested yet, and on which no member works. */
+    /** Whether this member runs the desired revision, which is not tested yet, and on which no member works. */
     public static boolean isFailingCanary(Situation situation, Member member) {
         return situation
                 .observed()
@@ -138,7 +146,10 @@ public final class Release {
                 .isPresent();
     }
 
-    /** Returns the gate by which people keep every one of these members from being restarted; empty if one of them may be. */
+    /**
+     * Returns the pause, window or approval gate that blocks the restart of all these members; empty if any of them may
+     * restart.
+     */
     static Optional<Decision> heldByPeople(Situation situation, List<Member> members) {
         List<Optional<Decision>> gates = members.stream()
                 .sorted(Plan.BY_COST)
@@ -147,7 +158,7 @@ public final class Release {
         return gates.isEmpty() || gates.contains(Optional.empty()) ? Optional.empty() : gates.get(0);
     }
 
-    /** Identifies a revision that the platform may have no name for yet. */
+    /** Identifies a revision that the platform may not have named yet. */
     public static String digest(Revision revision) {
         return Digest.of(new TreeMap<>(revision.aspects()).toString());
     }
@@ -211,7 +222,10 @@ public final class Release {
         return mayStillStart ? awaitStart() : Optional.empty();
     }
 
-    /** Until they serve again, all servers would start on this revision at once, and none has tested it. */
+    /**
+     * Whether a rollback stops the servers. Until they serve again, all of them would start at once on this untested
+     * revision.
+     */
     private boolean isStoppedByRollback() {
         Memory memory = situation.observed().status().memory();
         RollbackStatus rollback = memory.rollback();
@@ -238,7 +252,7 @@ public final class Release {
 
     private Optional<String> reasonToWithdraw() {
         if (canaries().isEmpty()) {
-            // After an eviction, the first member on this revision is still to come.
+            // After an eviction, the first pod on this revision may not exist yet.
             boolean isAtRest = situation.counted().stream().allMatch(Member::isHealthy);
             boolean isHeld = !situation.isReleased()
                     || situation.desired().spec().stopped()
@@ -254,7 +268,10 @@ public final class Release {
                 .map(member -> "member " + member.id() + " has failed on the revision " + revision.id());
     }
 
-    /** The members on this revision. One without data starts on no revision, and shows nothing about this one. */
+    /**
+     * Returns the members on this revision. Members without data are excluded, because they cannot start on any
+     * revision.
+     */
     private List<Member> canaries() {
         return situation.counted().stream()
                 .filter(member -> runs(member) && !member.lostItsData())
@@ -272,8 +289,8 @@ public final class Release {
     }
 
     /**
-     * Whether no member works on this revision, and the tested one is still the better choice. If the members there are broken as well, this
-     * revision may be their fix, and need a quorum before it can show that.
+     * Whether no member works on this revision, and the tested revision is still the better choice. If the members on
+     * the tested revision are broken too, this revision may be their fix, and may need a quorum to prove it.
      */
     private boolean isQuarantined() {
         List<Member> canaries = canaries();
@@ -294,7 +311,10 @@ public final class Release {
         return SanityFailures.keepsFailingThrough(situation, member) && !SanityFailures.passedBefore(situation);
     }
 
-    /** A paused rollout replaces only instances that never started. */
+    /**
+     * Whether this revision was pushed after a member failed. During a pause, only instances that never started count,
+     * because no others are replaced.
+     */
     private boolean isFix() {
         Instant pushed = pendingSince(situation, revision).map(Instant::parse).orElse(situation.now());
         return others().stream()

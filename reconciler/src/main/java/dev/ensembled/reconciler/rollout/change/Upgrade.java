@@ -14,19 +14,19 @@ import java.util.Optional;
 /** Saves the data before the first restart of an upgrade. {@link Versions} rejects downgrades, and {@link DisruptionGates} has the soak period. */
 public final class Upgrade {
     private static final String FIRST_WITH_SNAPSHOTS = "3.9";
-    /** An older server does not compress its snapshots. */
+    /** Older servers do not compress their snapshots. */
     private static final String FIRST_WITH_BACKUPS = "3.6";
 
     private Upgrade() {}
 
     /**
-     * Before the first member of an upgrade is restarted, the data is backed up; or, where there are no backups, one member writes
-     * its data to its own disk.
+     * Takes a backup before the first restart of an upgrade. Without backups, one member writes a snapshot to its own
+     * disk instead.
      */
     public static Optional<Decision> backup(Situation situation) {
         String wanted = situation.desired().spec().version();
         boolean alreadyStarted = Versions.upgraded(situation, wanted).findAny().isPresent();
-        // While no server answers, only the status tells whether this is an upgrade.
+        // While no server answers, only the status shows whether this is an upgrade.
         boolean ranAlready = situation.serving().isEmpty()
                 && wanted.equals(situation.observed().status().memory().version());
         if (alreadyStarted
@@ -44,7 +44,7 @@ public final class Upgrade {
         boolean hasAdminServer =
                 "true".equals(situation.desired().spec().config().get("admin.enableServer"));
         boolean taken = wanted.equals(situation.observed().status().memory().snapshotFor());
-        // Servers of a former owner do not know the super user, who may take a snapshot.
+        // A snapshot needs the super user, which the servers of a previous owner do not know.
         if (!hasAdminServer || taken || situation.plan().hasServersOfFormerOwner()) {
             return Optional.empty();
         }

@@ -23,13 +23,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Expands volumes: the claims first; when the file systems have grown, the StatefulSet is recreated around its pods,
- * since its claim templates are immutable. No server is restarted for it, unless its storage requires that: then once,
- * and no other server before that volume has grown.
+ * Expands volumes. The PVCs are resized first. Once the file systems have grown, the StatefulSet is recreated around
+ * its running pods, because its claim templates are immutable. A server is restarted only if its storage requires that,
+ * and only once; the next server waits until that volume has grown.
  *
- * <p>Volumes never shrink; they can only be {@linkplain VolumeReplacement replaced}. The API server refuses a spec that asks for less than it did before and than the smallest
- * volume has, so that a growth that fails can be reverted. A volume that is larger than the spec asks for is used as it
- * is.
+ * <p>Volumes never shrink; they can only be {@linkplain VolumeReplacement replaced}. The API server rejects a size that
+ * is below both the previous size and the smallest volume, so a failed expansion can still be reverted. A volume that
+ * is larger than the spec asks for is used as it is.
  */
 final class VolumeGrowth {
 
@@ -69,8 +69,8 @@ final class VolumeGrowth {
     }
 
     /**
-     * Recreates the StatefulSet at once, if a server, or a restore, waits for a volume that was never made: while nothing exists of it, the spec may still
-     * ask for another one, and no server can start before that.
+     * Recreates the StatefulSet at once if a server or a restore waits for a volume that was never provisioned. The
+     * spec may still ask for different storage then, and no server can start until the claim templates match.
      */
     static Optional<Decision> begin(Situation situation) {
         Set<Integer> instances = situation.observed().instances();
@@ -96,7 +96,7 @@ final class VolumeGrowth {
 
     /**
      * Recreates the StatefulSet when the file systems have grown. The rollout waits for them only when no restart is
-     * left: a restart may be what lets them grow, and storage that fails to grow holds no other change.
+     * pending, because a restart may let them grow, and a failed expansion must not block other changes.
      */
     static Optional<Decision> finish(Situation situation) {
         List<Growing> growing = growing(situation);
@@ -112,7 +112,10 @@ final class VolumeGrowth {
                 : Optional.empty();
     }
 
-    /** The pod template changes with the claim templates when the transaction log gets its own volume, or gives it up: that is a release. */
+    /**
+     * Whether the transaction log gains or loses its own volume. That changes the pod template along with the PVC
+     * templates, so it counts as a release.
+     */
     private static boolean movesLog(Situation situation) {
         boolean hasLog = situation.observed().volumes().stream().anyMatch(Volume::isOfLog);
         return situation.desired().spec().storage().log() == null
@@ -133,7 +136,7 @@ final class VolumeGrowth {
                 : Optional.of(held(situation, unchanged));
     }
 
-    /** A person has to act if the platform reports a failure, or if not even a restart helped in time. */
+    /** Stalls if the platform reports a failure, or if a restart did not help in time. Otherwise waits. */
     private static Decision held(Situation situation, List<Growing> growing) {
         String reason = growing.stream().map(Growing::describe).collect(joining("; "));
         boolean failed =
@@ -150,7 +153,7 @@ final class VolumeGrowth {
                 : new Decision.Wait(Gate.VOLUME_GROWTH, reason + "; see the events of the PVC", deadline);
     }
 
-    /** Only volumes that a server uses: the file system of a claim that is left over grows when it is used again. */
+    /** Considers only volumes in use, because the file system of a leftover PVC grows only when it is mounted again. */
     private static List<Growing> growing(Situation situation) {
         return kept(situation)
                 .filter(volume -> volume.capacityBytes() > 0)
@@ -162,7 +165,7 @@ final class VolumeGrowth {
                 .toList();
     }
 
-    /** The volumes that are not replaced, not deleted, and not left by their transaction log. */
+    /** Returns the volumes that stay in use: not replaced, not deleted, and not vacated by the transaction log. */
     private static Stream<Volume> kept(Situation situation) {
         boolean hasLog = situation.desired().spec().storage().log() != null;
         return situation.observed().volumes().stream()

@@ -20,16 +20,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Gives servers other volumes, one server after the other, where a volume cannot become what the spec asks for: it has another
- * class, is larger, or a person has deleted its claim. Only with {@code spec.storage.replacement: Rolling}.
+ * Gives servers new volumes, one at a time, when a volume cannot be changed to match the spec: it has a different
+ * class, it is too large, or a user has deleted its PVC. Requires {@code spec.storage.replacement: Rolling}.
  *
- * <p>The server comes back with a blank disk, and is removed from the membership; then it
- * {@linkplain StartPermits joins} with the data of the leader. So the others have to do without it, and to have the data.
+ * <p>The server comes back with a blank disk, is removed from the membership, and then {@linkplain StartPermits joins}
+ * with the leader's data. The other members must therefore form a quorum without it, and hold all the data.
  */
 final class VolumeReplacement {
     private VolumeReplacement() {}
 
-    /** Whether a volume is replaced, now or after the StatefulSet has the other claim templates. */
+    /** Whether a volume will be replaced, now or once the StatefulSet has the new claim templates. */
     static boolean isReplaced(StorageSpec wanted, Volume volume) {
         boolean isLeft = volume.isOfLog() && wanted.log() == null;
         return wanted.replacement() == Replacement.Rolling
@@ -40,13 +40,13 @@ final class VolumeReplacement {
     private static boolean cannotBecome(StorageSpec wanted, Volume volume) {
         String storageClass = wanted.storageClassName(volume.isOfLog());
         boolean other = storageClass != null && !storageClass.equals(volume.storageClass());
-        // A claim whose growth failed requests more than it has, and a provisioner may give more than was requested
+        // After a failed expansion a PVC requests more than it has, and a provisioner may give more than was requested.
         return other || Math.min(volume.requestedBytes(), volume.capacityBytes()) > wanted.bytes(volume.isOfLog());
     }
 
     /**
-     * Returns the replacement of the next member's volumes, or the gate that holds it; empty if none has to be replaced. A claim that is
-     * as new as the claim templates would be the same once more.
+     * Returns the replacement of the next member's volumes, or the gate that holds it; empty if none is needed. PVCs
+     * that were created from the current claim templates are skipped, because their replacements would be identical.
      */
     static Optional<Decision> next(Situation situation) {
         return deletedClaim(situation).or(() -> nextMember(situation));
@@ -67,11 +67,14 @@ final class VolumeReplacement {
                         .orElseGet(() -> replace(member, instance, due))));
     }
 
-    /** The data of a deleted claim exists only until its pod ends, which ensembled does not cause without being asked to. */
+    /**
+     * The data of a deleted PVC exists only until its pod terminates, so ensembled does not restart that pod unless the
+     * spec allows it.
+     */
     private static Optional<Decision> deletedClaim(Situation situation) {
         return situation.observed().volumes().stream()
                 .filter(volume -> volume.origin() == Origin.DELETED)
-                // The daemon itself deletes the claims of members that leave.
+                // The daemon itself deletes the PVCs of members that leave.
                 .filter(volume -> situation.isWanted(volume.member())
                         && situation.observed().instances().contains(volume.member()))
                 .filter(volume -> situation.desired().spec().storage().replacement() != Replacement.Rolling)

@@ -17,9 +17,9 @@ import java.util.Set;
 public sealed interface DataStep extends Step {
 
     /**
-     * The sanity test: write through one server, sync and read the value back through another.
+     * Run the sanity test: write through one server, then sync and read the value back through a second server.
      *
-     * @param fingerprint identifies the instances, the configuration and the epoch for which a success holds
+     * @param fingerprint identifies the instances, the configuration and the epoch that a success is valid for
      */
     record RunSanityTest(int writer, int reader, String fingerprint) implements DataStep {
         @Override
@@ -75,12 +75,12 @@ public sealed interface DataStep extends Step {
     }
 
     /**
-     * Make a backup. It goes on after this step, beside the servers.
+     * Start a backup, which continues in the background.
      *
-     * @param upgrade the version before whose upgrade it is made; empty if it is made for another reason
-     * @param request the request that asked for it; empty if none did
-     * @param rollback the backup to which the ensemble is about to be rolled back; empty if it is made for another reason
-     * @param stop the generation of the spec that is about to stop the ensemble; empty if it is made for another reason
+     * @param upgrade the target version, for a backup before an upgrade
+     * @param request the user's request, for a requested backup
+     * @param rollback the target backup, for a backup before a rollback
+     * @param stop the generation of the spec, for a backup before a stop
      */
     record BackUp(Optional<String> upgrade, Optional<String> request, Optional<String> rollback, Optional<Long> stop)
             implements DataStep {
@@ -114,9 +114,10 @@ public sealed interface DataStep extends Step {
     }
 
     /**
-     * Read a backup or the data of a member, to learn whether it can be restored. It goes on after this step, and writes no volume.
+     * Start reading a backup or a member's data, to check that it can be restored. The check continues in the
+     * background, and writes no volume.
      *
-     * @param servers whose volumes must be within reach; none while servers still use them
+     * @param servers the servers whose volumes must be reachable; empty while servers still use their volumes
      */
     record CheckBackup(RestoreSource from, Set<Integer> servers) implements DataStep {
         public CheckBackup {
@@ -145,11 +146,12 @@ public sealed interface DataStep extends Step {
     }
 
     /**
-     * Put a backup on all volumes of the ensemble. It goes on after this step, while no server runs.
+     * Start writing a backup to all volumes of the ensemble. The job continues in the background, while no server runs.
      *
-     * @param servers the ids of those that have volumes, or get some. One that is not in the membership may join later, and must not begin
-     *     with the former data
-     * @param epoch the lowest that the volumes may get; {@link Epochs#forData} raises it if the data is ahead of the status
+     * @param servers the ids of the servers that have or will get volumes. This includes non-members, which may join
+     *     later and must not start with the old data
+     * @param epoch the minimum epoch for the volumes; {@link Epochs#forData} raises it if the data is ahead of the
+     *     status
      */
     record FillVolumes(RestoreSource from, Set<Integer> servers, Membership membership, long epoch)
             implements DataStep {
@@ -167,7 +169,7 @@ public sealed interface DataStep extends Step {
             return StepKind.FillingVolumes;
         }
 
-        /** The membership in the former data no longer holds. */
+        /** Replaces the membership of the old data. */
         @Override
         public EnsembleStatus recordIn(EnsembleStatus status, Observed observed) {
             return status.withMembership(

@@ -5,7 +5,7 @@ import dev.ensembled.reconciler.plan.Plan.OutdatedMember;
 import java.time.Instant;
 import java.util.Optional;
 
-/** What was decided for one observation. The set is closed: a {@link Visitor} handles each of them. */
+/** The result of deciding on one observation. A {@link Visitor} handles each kind. */
 public sealed interface Decision {
 
     /** Calls the method of the visitor for this kind of decision. */
@@ -14,20 +14,20 @@ public sealed interface Decision {
     /** The gate that is closed; empty if none is. */
     Optional<Gate> closedGate();
 
-    /** Why this was decided, for people; empty if there is nothing to do. */
+    /** A human-readable reason; empty if there is nothing to do. */
     String reason();
 
-    /** This decision if it is to take a step. */
+    /** Returns this decision if it takes a step. */
     default Optional<Act> act() {
         return Optional.empty();
     }
 
-    /** Whether everything is as wanted. */
+    /** Whether the ensemble matches its spec. */
     default boolean isDone() {
         return false;
     }
 
-    /** Whether a person must act. */
+    /** Whether a user must act. */
     default boolean isStalled() {
         return false;
     }
@@ -37,7 +37,7 @@ public sealed interface Decision {
         return this;
     }
 
-    /** What is done for each kind of decision. */
+    /** Handles each kind of decision. */
     interface Visitor<T> {
         T visit(Act decision);
 
@@ -98,7 +98,7 @@ public sealed interface Decision {
         }
     }
 
-    /** A person must act, or push: no healthy member is restarted until then. */
+    /** A user must act, or push: no healthy member is restarted until then. */
     record Stalled(Gate gate, String reason) implements Decision {
         @Override
         public Decision withReason(String other) {
@@ -122,16 +122,16 @@ public sealed interface Decision {
     }
 
     /**
-     * Everything is as wanted.
+     * The ensemble matches its spec.
      *
-     * @param stopped whether that is without any server; otherwise the sanity test has passed
+     * @param stopped whether the ensemble is stopped; otherwise the sanity test has passed
      */
     record Done(boolean stopped) implements Decision {
         public Done() {
             this(false);
         }
 
-        /** Describes this state for people. */
+        /** Returns a human-readable description of this state. */
         public String describe() {
             return stopped
                     ? "no server runs; remove spec.stopped to start them"
@@ -160,9 +160,10 @@ public sealed interface Decision {
     }
 
     /**
-     * The spec asks for a change that would not be safe, or that this version cannot make; none of it is rolled out.
+     * The spec asks for a change that is unsafe, or that this version does not support. No part of the spec is rolled
+     * out.
      *
-     * @param invalid whether the spec breaks a rule of the installation
+     * @param invalid whether the spec violates the installation's policy
      */
     record Refused(String reason, boolean invalid) implements Decision {
         public Refused(String reason) {

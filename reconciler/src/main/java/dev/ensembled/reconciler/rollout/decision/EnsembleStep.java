@@ -20,12 +20,12 @@ import java.util.stream.Stream;
 public sealed interface EnsembleStep extends Step.OfPlatform {
 
     /**
-     * Apply these objects, and delete those of them that are surplus. Stops no server. An object that is rejected keeps only those from
-     * being applied that need it.
+     * Apply these objects, and delete the surplus ones among them. Stops no server. A rejected object blocks only the
+     * objects that depend on it.
      *
-     * @param replicas the minimum number of replicas, from member 1 on; replicas that exist are kept
-     * @param tolerated how many members may be unavailable at once by the committed membership
-     * @param releases whether the pod template becomes what the spec asks for (rule 14); otherwise an existing one stays as it is
+     * @param replicas the minimum number of replicas; existing replicas are kept
+     * @param tolerated how many members the committed membership can lose at once
+     * @param releases whether to write the spec's pod template (rule 14); otherwise an existing template is kept
      */
     record Apply(List<ObjectState> objects, int replicas, int tolerated, boolean releases) implements EnsembleStep {
         public Apply {
@@ -72,9 +72,10 @@ public sealed interface EnsembleStep extends Step.OfPlatform {
     }
 
     /**
-     * Return the pod template to a former revision, so that an instance that is lost comes back on that one (rule 14). Stops no server.
+     * Return the pod template to a previous revision, so that a lost instance comes back on that revision (rule 14).
+     * Stops no server.
      *
-     * @param observed the version in which the object with the pod template was observed
+     * @param observed the observed version of the object that holds the pod template
      */
     record Withdraw(Revision to, ObjectVersion observed) implements EnsembleStep {
         @Override
@@ -99,10 +100,10 @@ public sealed interface EnsembleStep extends Step.OfPlatform {
     }
 
     /**
-     * Change the committed membership by one member, or the way in which votes are counted (rule 8), or where clients connect. Does nothing if
-     * the committed membership is no longer {@code from}.
+     * Change one member of the committed membership, the way votes are counted (rule 8), or the client ports. Does
+     * nothing if the committed membership is no longer {@code from}.
      *
-     * @param leader the server that gets the request: a leader answers whether the change was committed
+     * @param leader the server that gets the request, because a leader reports whether the change was committed
      */
     record Reconfigure(MembershipChange change, int member, Membership from, Membership to, HostPort leader)
             implements EnsembleStep {
@@ -133,10 +134,10 @@ public sealed interface EnsembleStep extends Step.OfPlatform {
     }
 
     /**
-     * End the instances of replicas that are neither wanted nor members any more. Their volumes stay. Does nothing if
-     * the number of replicas is no longer the observed one.
+     * Terminate the replicas that are no longer desired and no longer members. Their volumes stay. Does nothing if the
+     * number of replicas has changed since it was observed.
      *
-     * @param replicas how many replicas remain, from member 1 on
+     * @param replicas how many replicas remain
      */
     record ScaleDown(Replicas observed, int replicas, List<Integer> members) implements EnsembleStep {
         public ScaleDown {
@@ -173,7 +174,9 @@ public sealed interface EnsembleStep extends Step.OfPlatform {
         }
     }
 
-    /** End all servers, and record that they stay stopped. For a platform, this is a scale-down that keeps all volumes. */
+    /**
+     * Stop all servers, and record that they stay stopped. For a platform, this is a scale-down that keeps all volumes.
+     */
     record StopServers(Replicas observed) implements EnsembleStep {
         @Override
         public <T, X extends Exception> T accept(PlatformVisitor<T, X> visitor) throws X {

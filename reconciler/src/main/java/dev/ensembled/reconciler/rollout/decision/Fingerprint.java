@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 public record Fingerprint(String instances, String epoch, String configVersion) {
     private static final Pattern TEXT = Pattern.compile("([^@/]*)(?:@([^/]*))?/(.*)");
 
-    /** Reads a stored fingerprint. Null and malformed text give one that matches no ensemble. */
+    /** Parses a stored fingerprint. Null or malformed text yields a fingerprint that matches no ensemble. */
     public static Fingerprint parse(String text) {
         Matcher parts = TEXT.matcher(text == null ? "" : text);
         return parts.matches()
@@ -29,7 +29,7 @@ public record Fingerprint(String instances, String epoch, String configVersion) 
         return new Fingerprint("member-" + leader.id(), "", Long.toHexString(version));
     }
 
-    /** Whether both have the same instances and membership, whatever elections lie between them. */
+    /** Whether both fingerprints have the same instances and membership, ignoring elections. */
     public boolean hasSameServers(Fingerprint other) {
         return instances.equals(other.instances) && configVersion.equals(other.configVersion);
     }

@@ -9,9 +9,9 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The conditions that can hold a rollout. While a gate is closed, no step that it guards is taken, and the status, the
- * events, the log, the health endpoints and the page show its name. The command line and the page also show when it opens
- * and what to do, in the words of docs/stalled.md.
+ * The conditions that can hold a rollout. While a gate is closed, the steps that it guards are not taken, and its name
+ * appears in the status, events, log, health endpoints and web UI. The CLI and the web UI also show when it opens and
+ * what to do, in the words of docs/stalled.md.
  */
 public enum Gate {
     // The spec and its objects
@@ -218,12 +218,12 @@ public enum Gate {
         return waitsFor;
     }
 
-    /** Completes the sentence "Opens when"; empty if only what a person does opens the gate. */
+    /** Completes the sentence "Opens when"; empty if only a user's action opens the gate. */
     public Optional<String> opensWhen() {
         return Optional.of(opensWhen).filter(sentence -> !sentence.isEmpty());
     }
 
-    /** What a person does; empty if there is nothing to do. */
+    /** The advice for the user; empty if there is nothing to do. */
     public Optional<String> whatToDo() {
         return Optional.of(whatToDo).filter(sentence -> !sentence.isEmpty());
     }

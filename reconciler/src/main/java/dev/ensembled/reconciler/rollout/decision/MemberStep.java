@@ -20,10 +20,10 @@ public sealed interface MemberStep extends Step.OfPlatform {
     }
 
     /**
-     * Permit an instance to start a server that has no data of its own, or restored data (rule 10).
+     * Permit an instance to start with no data of its own, or with restored data (rule 10).
      *
-     * @param membership with which the server starts: the bootstrap membership; or the committed one, of which it is
-     *     not a member and to which it adds itself as an observer
+     * @param membership the membership that the server starts with: the bootstrap membership, or the committed
+     *     membership, to which the server adds itself as an observer
      */
     record PermitStart(int member, Instance instance, StartPermit permit, Membership membership) implements MemberStep {
         @Override
@@ -75,7 +75,7 @@ public sealed interface MemberStep extends Step.OfPlatform {
         }
     }
 
-    /** Evict a member that may be serving, through the Eviction API; it comes back at the wanted revision. */
+    /** Evict a member that may be serving, through the Eviction API; it comes back at the desired revision. */
     record Restart(int member, Instance instance, boolean leader, List<RestartReason> reasons) implements MemberStep {
         public Restart {
             reasons = List.copyOf(reasons);
@@ -103,10 +103,10 @@ public sealed interface MemberStep extends Step.OfPlatform {
     }
 
     /**
-     * Do for one member what the StatefulSet controller would do: delete its pod if that has ended for good, and create its missing PVCs and
-     * its missing pod from the StatefulSet. Stops no server.
+     * Do for one member what the StatefulSet controller would do: delete its pod if it has terminated permanently, and
+     * create its missing PVCs and pod from the StatefulSet. Stops no server.
      *
-     * @param instance the pod that has ended or lacks a PVC; empty if the pod is missing
+     * @param instance the pod that has terminated or lacks a PVC; empty if the pod is missing
      */
     record CreatePod(int member, Optional<Instance> instance) implements MemberStep {
 
@@ -131,7 +131,7 @@ public sealed interface MemberStep extends Step.OfPlatform {
         }
     }
 
-    /** Delete an instance in which no server serves, so that it comes back at the wanted revision. */
+    /** Delete an instance in which no server serves, so that it comes back at the desired revision. */
     record Replace(int member, Instance instance, List<RestartReason> reasons) implements MemberStep {
         public Replace {
             reasons = List.copyOf(reasons);
@@ -154,11 +154,11 @@ public sealed interface MemberStep extends Step.OfPlatform {
     }
 
     /**
-     * Evict a member and delete its claims, so that it comes back with other volumes and without data. Kubernetes keeps the claims
+     * Evict a member and delete its PVCs, so that it comes back with new, empty volumes. Kubernetes keeps the PVCs
      * until the pod is gone.
      *
-     * @param due the claims of all members that are replaced by and by
-     * @param retained those of them whose volumes must outlive them, unless the deletion policy is Delete (rule 9)
+     * @param due the PVCs of all members that are due for replacement
+     * @param retained the PVCs whose volumes must be retained, unless the deletion policy is Delete (rule 9)
      */
     record ReplaceVolumes(
             int member,
@@ -196,11 +196,11 @@ public sealed interface MemberStep extends Step.OfPlatform {
     }
 
     /**
-     * Delete the claims and the unscheduled pod of a member whose volumes were on a deleted node, so that it comes back on another node without
+     * Delete the PVCs and the unscheduled pod of a member whose volumes were on a deleted node, so that it comes back on another node without
      * data.
      *
-     * @param lost the claims whose volumes were on that node
-     * @param intact its other claims: a snapshot is of no use without its transaction log, nor the log without the snapshot
+     * @param lost the PVCs whose volumes were on that node
+     * @param intact its other PVCs: a snapshot is of no use without its transaction log, nor the log without the snapshot
      */
     record Rebuild(int member, Instance instance, String node, List<String> lost, List<String> intact)
             implements MemberStep {

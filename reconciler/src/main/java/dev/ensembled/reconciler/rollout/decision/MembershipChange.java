@@ -19,9 +19,9 @@ public enum MembershipChange {
     }
 
     /**
-     * Describes the change for people.
+     * Returns a human-readable description of the change.
      *
-     * @param member that is changed, unless the change is about all of them
+     * @param member the changed member, unless the change affects all members
      * @param to the next membership
      */
     String describe(int member, Membership to) {

@@ -20,8 +20,8 @@ public sealed interface StatusStep extends Step {
     }
 
     /**
-     * Record that the ensemble is about to be bootstrapped, before anything of it exists: only with this record may a
-     * server begin with an empty database (rule 10).
+     * Record that the ensemble is about to be bootstrapped, before any of its objects exist. A server may start with an
+     * empty database only after this record (rule 10).
      */
     record Bootstrap(int voters, int observers) implements StatusStep {
         @Override
@@ -41,7 +41,7 @@ public sealed interface StatusStep extends Step {
         }
     }
 
-    /** Record that an ensemble without servers stays so, or that its servers may start again. */
+    /** Record that an ensemble without servers stays stopped, or that its servers may start again. */
     record RecordStop(boolean stopped) implements StatusStep {
         @Override
         public StepKind kind() {
@@ -59,7 +59,7 @@ public sealed interface StatusStep extends Step {
         }
     }
 
-    /** Record that a request for a rollback is accepted, or why it is not. */
+    /** Record that a rollback request is accepted, or why it is rejected. */
     record AnswerRollback(RollbackStatus answer) implements StatusStep {
         @Override
         public StepKind kind() {
@@ -80,9 +80,9 @@ public sealed interface StatusStep extends Step {
     }
 
     /**
-     * Record that a restore or rollback ends before it has written a volume.
+     * Record that a restore or rollback is cancelled before it has written a volume.
      *
-     * @param request of a person to cancel it; empty if it ends for another reason
+     * @param request the user's request to cancel; empty if there is a different cause
      */
     record CancelRestore(Optional<String> request, String why) implements StatusStep {
         @Override
@@ -104,8 +104,8 @@ public sealed interface StatusStep extends Step {
     }
 
     /**
-     * Record that the restore can no longer be cancelled. The volumes are filled by a later cycle, which has read this record, so a daemon that
-     * is killed in between leaves no written volume behind a restore that seems untouched.
+     * Record that the restore can no longer be cancelled. Only a later cycle, which has read this record, fills the
+     * volumes. So even if the daemon is killed in between, a restore that looks untouched has written nothing.
      */
     record CommitRestore() implements StatusStep {
         @Override
@@ -125,10 +125,10 @@ public sealed interface StatusStep extends Step {
     }
 
     /**
-     * Record that a backup is about to be restored: from then on no server runs until the volumes are filled.
+     * Record that a restore begins. From then on, no server runs until the volumes are filled.
      *
-     * @param request of a person; empty if the spec asks for it
-     * @param undo the backup of the present data, in a rollback
+     * @param request the user's request; empty if the spec asks for the restore
+     * @param undo in a rollback, the backup of the current data
      */
     record BeginRestore(RestoreSource from, Optional<String> request, Optional<String> undo) implements StatusStep {
         public BeginRestore(RestoreSource from, Optional<String> request) {
@@ -143,7 +143,7 @@ public sealed interface StatusStep extends Step {
         @Override
         public EnsembleStatus recordIn(EnsembleStatus status, Observed observed) {
             Memory before = status.memory();
-            // The choice of another backup does not bring back a volume that was written.
+            // Choosing a different backup does not undo writes to the volumes.
             boolean untouched = before.restoreSource().isEmpty() ? request.isPresent() : before.canCancel();
             Memory restoring = before.restoring(from)
                     .untouched(untouched)

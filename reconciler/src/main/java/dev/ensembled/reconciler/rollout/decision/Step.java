@@ -19,7 +19,7 @@ public sealed interface Step permits Step.OfPlatform, StatusStep, DataStep {
 
     StepKind kind();
 
-    /** Describes for people what is done, and to what. */
+    /** Returns a human-readable description of the action and its target. */
     String describe();
 
     /** The values that distinguish this step from others of its kind. They exclude what changes between two attempts, such as a pod's UID. */
@@ -62,25 +62,28 @@ public sealed interface Step permits Step.OfPlatform, StatusStep, DataStep {
         return List.of();
     }
 
-    /** The status after the step was taken, with what later decisions have to know of it. */
+    /** Returns the status after the step was taken, with whatever later decisions need to know about it. */
     default EnsembleStatus recordIn(EnsembleStatus status, Observed observed) {
         return status;
     }
 
-    /** Whether the step only repeats, after an election, a test that the same servers have passed. */
+    /** Whether the step only repeats a sanity test that the same servers passed before an election. */
     default boolean repeatsTestIn(EnsembleStatus status) {
         return false;
     }
 
-    /** What to remember if a server failed the step; empty for a step that tests no server. */
+    /** Returns the record of a server failing this step; empty if the step tests no server. */
     default Optional<FailedSanityTest> failure(EnsembleStatus before, boolean ofWriter, boolean refused, Instant now) {
         return Optional.empty();
     }
 
-    /** Calls the method of the visitor for whoever takes this step. */
+    /** Dispatches the step to the component that takes it. */
     <T> T accept(Visitor<T> visitor);
 
-    /** Who takes a step. A new step does not compile until it is of one of these types, or every visitor handles it. */
+    /**
+     * Has a method for each component that takes steps. A new step must belong to one of these types, or be added to
+     * every visitor.
+     */
     interface Visitor<T> {
         T visit(OfPlatform step);
 
@@ -107,9 +110,9 @@ public sealed interface Step permits Step.OfPlatform, StatusStep, DataStep {
     }
 
     /**
-     * What a platform does for each of its steps. A new one does not compile until every platform handles it.
+     * Carries out each step on a platform. A new step does not compile until every platform handles it.
      *
-     * @param <X> what the methods may throw; {@link RuntimeException} if they throw nothing else
+     * @param <X> what the methods may throw; {@link RuntimeException} if they throw no checked exception
      */
     interface PlatformVisitor<T, X extends Exception> {
         T visit(EnsembleStep.Apply step) throws X;

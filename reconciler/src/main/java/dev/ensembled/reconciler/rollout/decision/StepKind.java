@@ -3,8 +3,8 @@ package dev.ensembled.reconciler.rollout.decision;
 import java.util.Optional;
 
 /**
- * The kinds of steps, by the names that machines read: the reason of the conditions Ready and Reconciling while a step is
- * taken, and the kind of a step in the rollout history, in plans, metrics and traces.
+ * The machine-readable names of steps. They appear as the reason of the Ready and Reconciling conditions during a step,
+ * and in the rollout history, plans, metrics and traces.
  */
 public enum StepKind {
     /** Each applied object has an event of its own. */
@@ -35,7 +35,7 @@ public enum StepKind {
     StoppingServers("Stopping", Disruption.POSSIBLE),
     KeepingStopped("", Disruption.POSSIBLE),
     StartingServers("Starting", Disruption.POSSIBLE),
-    /** An event would be repeated for each restart, and the end of the roll has its own. */
+    /** Has no event, which would repeat for each restart. The end of the rollout has its own event. */
     RunningSanityTest("", Disruption.NONE);
 
     private enum Disruption {
@@ -65,7 +65,7 @@ public enum StepKind {
         return disruption != Disruption.NONE;
     }
 
-    /** Whether the step ends the instance of a member, which comes back afterwards. */
+    /** Whether the step terminates a member's instance, which is then recreated. */
     public boolean restartsMember() {
         return disruption == Disruption.RESTART;
     }

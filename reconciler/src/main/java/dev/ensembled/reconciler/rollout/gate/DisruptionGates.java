@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * of docs/invariants.md.
  */
 public final class DisruptionGates {
-    /** While one voter is without data, the two others have all of it twice. With fewer voters, one copy would be left. */
+    /** While one of three voters has no data, two copies remain. With fewer voters, only one would. */
     private static final int FEWEST_VOTERS = 3;
 
     private final Member candidate;
@@ -54,7 +54,7 @@ public final class DisruptionGates {
                 .toList();
     }
 
-    /** The gates by which people decide when a member is restarted. */
+    /** The gates that users control: the pause, the maintenance window and the approval. */
     public static List<GateCheck> ofPeople(Member candidate) {
         return List.of(
                 new GateCheck(Gate.PAUSED, DisruptionGates::notPaused),
@@ -62,7 +62,7 @@ public final class DisruptionGates {
                 new GateCheck(Gate.APPROVAL, new DisruptionGates(candidate)::approved));
     }
 
-    /** A server that restarts while the Secret with the users of clients is missing has none of them. */
+    /** A server that restarts while the Secret with the client users is missing would come back without any users. */
     public static Optional<Closed> usersAreAccepted(Situation situation) {
         return Optional.of(situation.observed().refusedUsers())
                 .filter(refusal -> !refusal.isEmpty())
@@ -76,7 +76,7 @@ public final class DisruptionGates {
                         pause + waiting(situation.plan().restarts().size()) + resume(situation.desired())));
     }
 
-    /** A pause by the spec ends with a push, a pause by a request with a command. */
+    /** A pause in the spec is lifted by a push, and a requested pause by a command. */
     private static String resume(Desired desired) {
         return desired.spec().rollout().paused()
                 ? ""
@@ -91,7 +91,7 @@ public final class DisruptionGates {
         };
     }
 
-    /** A request to reconcile now ignores the windows until all that was wanted at that time is done. */
+    /** A reconcile-now request overrides the windows until the changes that were pending at that time are done. */
     public static Optional<Closed> windowIsOpen(Situation situation) {
         Desired desired = situation.desired();
         boolean asked = desired.requests()
@@ -163,8 +163,8 @@ public final class DisruptionGates {
     }
 
     /**
-     * The membership cannot change before all servers of a former owner are restarted, so nothing can make the others a quorum before. A
-     * person decides when the interruption comes.
+     * The membership cannot change until all servers of a previous owner have restarted, so the interruption is
+     * unavoidable. The user decides when it happens.
      */
     private Optional<Closed> interruptionIsApproved(Situation situation) {
         Desired desired = situation.desired();
@@ -184,7 +184,7 @@ public final class DisruptionGates {
         return candidate.instance().filter(Instance::ready).isPresent();
     }
 
-    /** Rule 3: every budget that covers the member counts; the Eviction API decides in the end. */
+    /** Rule 3: every PDB that covers the member counts; the Eviction API decides in the end. */
     private Optional<Closed> budgetsAllow(Situation situation) {
         List<Budget> covering = situation.observed().budgets().stream()
                 .filter(budget -> budget.members().contains(candidate.id()))
@@ -198,7 +198,7 @@ public final class DisruptionGates {
             if (!budget.current()) {
                 return Closed.because("the status of budget " + budget.name() + " is behind its spec");
             }
-            // A budget that allows no disruption may permit the eviction of an unready pod, which it counts as
+            // A PDB that allows no disruption may permit the eviction of an unready pod, which it counts as
             // disrupted already.
             return budget.disruptionsAllowed() < 1 && ready()
                     ? Closed.because("blocked by budget " + budget.name() + ", which allows no disruption now")
@@ -206,7 +206,7 @@ public final class DisruptionGates {
         });
     }
 
-    /** The first member of another version has to serve for the soak period before the second one follows. */
+    /** The first member on a new version must serve for the soak period before the second member follows. */
     public static Optional<Closed> soaked(Situation situation, Member candidate) {
         String wanted = situation.desired().spec().version();
         return candidate
@@ -230,7 +230,10 @@ public final class DisruptionGates {
                 : Optional.empty();
     }
 
-    /** The node's clock dates the readiness. If that is in the future, the time for which the server has served counts. */
+    /**
+     * The readiness time comes from the node's clock. If it is in the future, the time since the server began to serve
+     * is used instead.
+     */
     private static Instant readySince(Situation situation, Member member) {
         return member.instance()
                 .map(Instance::since)
@@ -239,7 +242,7 @@ public final class DisruptionGates {
                 .orElse(situation.now());
     }
 
-    /** A claim that a person has deleted exists only until its server is restarted, whatever the restart is for. */
+    /** Once a user has deleted a PVC, any restart of its server loses the data. */
     private static Optional<Closed> losesItsData(Situation situation, Member member) {
         boolean deleted = situation.observed().volumes().stream()
                 .anyMatch(volume -> volume.member() == member.id() && volume.origin() == Origin.DELETED);

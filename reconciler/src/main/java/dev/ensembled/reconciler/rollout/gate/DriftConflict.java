@@ -13,7 +13,7 @@ public final class DriftConflict {
 
     private DriftConflict() {}
 
-    /** In a drift conflict, another manager determines the wanted revision, so the rollout must not continue to it. */
+    /** In a drift conflict, another manager determines the desired revision, so the rollout must not continue to it. */
     private static Optional<Closed> noDriftConflict(Situation situation) {
         return situation.observed().objects().stream()
                 .filter(object -> object.state() == State.DRIFT_CONFLICT)

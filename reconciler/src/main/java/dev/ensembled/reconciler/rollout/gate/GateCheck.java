@@ -21,7 +21,7 @@ public record GateCheck(Gate gate, Check check) {
      * Why a gate is closed.
      *
      * @param until when the gate may open by the passing of time alone
-     * @param stalled whether a person has to open it
+     * @param stalled whether a user has to open it
      * @param as a more specific gate to report instead; empty if there is none
      */
     public record Closed(String reason, Optional<Instant> until, boolean stalled, Optional<Gate> as) {
@@ -42,7 +42,7 @@ public record GateCheck(Gate gate, Check check) {
         }
     }
 
-    /** Returns the decision by the first closed gate of a list; empty if all are open. */
+    /** Returns the decision for the first closed gate in the list; empty if all are open. */
     public static Optional<Decision> firstClosed(List<GateCheck> checks, Situation situation) {
         return checks.stream()
                 .filter(check -> !situation.ignoredGates().contains(check.gate()))

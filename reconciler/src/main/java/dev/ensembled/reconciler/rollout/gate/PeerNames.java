@@ -22,7 +22,10 @@ public final class PeerNames {
                 .flatMap(failure -> Closed.because(failure + ", so a restarted server could not find its peers"));
     }
 
-    /** Returns the gate for a member that is not back, with DNS as the cause if its server runs, its log reveals no other cause, and a name does not resolve. */
+    /**
+     * Reports DNS as the reason why a member is not back, if its server runs, its log reveals no other cause, and a
+     * name does not resolve.
+     */
     public static Closed explain(Situation situation, Member member, Closed otherwise) {
         boolean looksForPeers = !member.serves()
                 && !member.isUnknown()

@@ -20,24 +20,24 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * When a backup is due. It is made only while no step is, and no member is about to return, with which it would share the leader; one
- * that was missed is made later.
+ * Decides when a backup is due. A backup starts only while no step is in progress and no member is about to return,
+ * because both would sync from the leader. A missed backup is made later.
  */
 public final class DueBackup {
     private static final Duration FIRST_RETRY = Duration.ofMinutes(1);
     private static final Duration LAST_RETRY = Duration.ofHours(1);
-    /** An upgrade may wait for its maintenance window for longer than what a backup is worth. */
+    /** An upgrade may wait so long for its maintenance window that its backup becomes too old. */
     private static final Duration RECENT = Duration.ofDays(1);
     /** A stop follows its backup at once, unless a gate closes meanwhile. */
     private static final Duration RECENT_FOR_A_STOP = Duration.ofHours(1);
     /** A failure within this time counts as the attempt before a stop. */
     private static final Duration JUST_FAILED = Duration.ofMinutes(2);
-    /** After this time, a closed gate is no pause between two steps. */
+    /** A gate that stays closed this long is more than a pause between two steps. */
     private static final Duration LONG_HELD = Duration.ofMinutes(10);
 
     private DueBackup() {}
 
-    /** Returns the backup that is due by the schedule, or because a person asks for it, or because the last one failed. */
+    /** Returns the backup that is due because of the schedule, a user's request, or a failed attempt. */
     public static Optional<DataStep.BackUp> of(Desired desired, Observed observed, Decision decision, Instant now) {
         BackupSpec spec = desired.spec().backup();
         Optional<BackupStatus> known = observed.backups().status();
@@ -49,7 +49,7 @@ public final class DueBackup {
         }
         BackupStatus status = known.get();
         Optional<String> request = desired.requests().backUp().filter(token -> !token.equals(status.handledRequest()));
-        // A clock that was wrong once must not end the schedule
+        // A backup dated in the future by a wrong clock must not stop the schedule.
         boolean scheduled = status.backups().stream()
                 .map(Backup::instant)
                 .filter(made -> !made.isAfter(now))
@@ -63,7 +63,7 @@ public final class DueBackup {
                 : Optional.empty();
     }
 
-    /** After a rollback, the newest backup has the data that a person wanted to be rid of, and must not stay the latest one. */
+    /** After a rollback, the newest backup holds the data that the user discarded, so it must not remain the latest. */
     private static boolean isNewestUndone(BackupStatus status, Observed observed) {
         RollbackStatus rollback = observed.status().memory().rollback();
         return rollback != null
@@ -74,8 +74,8 @@ public final class DueBackup {
     }
 
     /**
-     * A change may be blocked for weeks, and a backup is wanted most before it, or while a member is down: the ensemble is then one failure from an
-     * outage (docs/invariants.md, rule 13).
+     * Whether a backup may start now. Backups continue while a change is blocked, which may last for weeks, and while a
+     * member is down, when the ensemble is one failure from an outage (docs/invariants.md, rule 13).
      */
     private static boolean isQuiet(Situation situation, Decision decision) {
         boolean isHeld = decision.isStalled()
@@ -91,7 +91,7 @@ public final class DueBackup {
         };
     }
 
-    /** Such a member, as one for which there is no node, will not sync with the leader soon. */
+    /** A member that cannot start, for example because it has no node, will not sync with the leader soon. */
     private static boolean waitsForMembersThatCannotStart(Situation situation, Decision decision) {
         return decision.closedGate().filter(Gate.MEMBER_DOWN::equals).isPresent()
                 && situation.counted().stream()
@@ -143,7 +143,7 @@ public final class DueBackup {
         if (mayFail
                 && failed.isPresent()
                 && observed.backups().status().map(BackupStatus::running).isEmpty()) {
-            // The only attempt does not wait for the backoff of an earlier failure.
+            // The stop gets one attempt, which skips the backoff of an earlier failure.
             return Optional.of(backUp);
         }
         return before(
@@ -175,7 +175,7 @@ public final class DueBackup {
                 : Optional.of(backUp);
     }
 
-    /** Counts from the end of the backup, so that one that takes long is not repeated for ever. */
+    /** Measures from the end of the backup, so that a slow backup is not repeated forever. */
     private static boolean isYoungerThan(Duration age, Backup backup, Situation situation) {
         long seconds = Objects.requireNonNullElse(backup.seconds(), 0L);
         return backup.instant().plusSeconds(seconds).plus(age).isAfter(situation.now());
@@ -185,7 +185,7 @@ public final class DueBackup {
         return Optional.of(new Decision.Wait(Gate.BACKUP, reason, until));
     }
 
-    /** When a failed backup is tried again: later and later. */
+    /** Returns when a failed backup is retried, with exponential backoff. */
     private static Optional<Instant> retryAt(BackupStatus status) {
         return Optional.ofNullable(status.failed())
                 .map(failed -> Instant.parse(failed.time()).plus(pause(failed)));

@@ -35,16 +35,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * How an ensemble begins with a backup: a new one whose spec says so, or one that lost a majority of its disks and that a
- * person wants to have back. A {@link Rollback} ends with the same steps, and a {@link Recovery} takes them with the data of a surviving member in
- * place of a backup.
+ * Restores a backup, either into a new ensemble whose spec names it, or on request after a majority of the disks was
+ * lost. A {@link Rollback} finishes with the same steps, and a {@link Recovery} uses a surviving member's data instead
+ * of a backup.
  *
  * <ol>
- *   <li>Record it, so that a daemon that is started meanwhile goes on with it.
- *   <li>End all servers: one that still has data would vote with it.
- *   <li>If a person asked: check the backup and that the volumes can be mounted, and record that the restore can no longer be cancelled.
- *   <li>Put the backup on all volumes.
- *   <li>Record that they are filled, and let the servers start: each has the same data, and the membership that lists it.
+ * <li>Record the restore, so that a restarted daemon continues it.
+ * <li>Stop all servers, because a server that still has data would vote with it.
+ * <li>For a requested restore, check that the backup is intact and the volumes can be mounted. Then record that the
+ *     restore can no longer be cancelled.
+ * <li>Write the backup to all volumes.
+ * <li>Record that the volumes are filled, and let the servers start with the same data and membership.
  * </ol>
  */
 public final class Restoration {
@@ -52,12 +53,15 @@ public final class Restoration {
 
     private Restoration() {}
 
-    /** Begins with the backup that the spec of a new ensemble names. Until it is restored, another one may be named. */
+    /**
+     * Starts restoring the backup that the spec of a new ensemble names. The spec may name a different backup until the
+     * restore finishes.
+     */
     public static Optional<Decision> begin(Situation situation) {
         RestoreSpec wanted = situation.desired().spec().restore();
         EnsembleStatus status = situation.observed().status();
         if (situation.mode() == Mode.RESTORING) {
-            // Volumes are made when the backup was found, and from then on they may have its data
+            // Volumes are created once the backup is found, and may hold its data from then on.
             if (!status.wasBootstrapped()
                     && wanted == null
                     && situation.observed().volumes().isEmpty()) {
@@ -85,7 +89,7 @@ public final class Restoration {
                 : Optional.of(begin(wanted, Optional.empty(), "the ensemble begins with a backup"));
     }
 
-    /** Whether a person has asked for the backup that is being restored; that counts until the request is withdrawn. */
+    /** Whether a user requested the backup that is being restored. That choice holds until the request is withdrawn. */
     private static boolean wasChosen(Situation situation) {
         String handled = situation.observed().status().memory().handledRestore();
         return situation
@@ -97,8 +101,8 @@ public final class Restoration {
     }
 
     /**
-     * Begins with the backup or the member that a person has chosen, if there is such a one, and that request was not handled before. Only for an
-     * ensemble without a quorum of data.
+     * Starts the restore from the backup or member that a user has chosen, unless that request was already handled.
+     * Call this only for an ensemble without a quorum of data.
      */
     public static Optional<Decision> asked(Situation situation) {
         return situation
@@ -132,7 +136,8 @@ public final class Restoration {
                 || situation.members().ids().size() < 2) {
             return Optional.empty();
         }
-        // A repeated command must not read the survivor's volumes again: their fill may have begun.
+        // A repeated command must not read the survivor's volumes again, because they may already be partly
+        // overwritten.
         Recovery recovery = Optional.ofNullable(memory.recovering())
                 .filter(begun -> begun.survivor().equals(asked.survivor()))
                 .orElse(asked);
@@ -149,7 +154,7 @@ public final class Restoration {
         return new Decision.Act(new StatusStep.BeginRestore(from, request), reason);
     }
 
-    /** Ends a restore that has written no volume, if a person asks for that. */
+    /** Cancels a restore on request, if it has not written any volume. */
     public static Optional<Decision> cancelled(Situation situation) {
         return cancellation(situation)
                 .filter(request -> situation.observed().status().memory().canCancel())
@@ -200,7 +205,10 @@ public final class Restoration {
         };
     }
 
-    /** The survivor is filled too: with its own files, it would keep the sessions that have ended for the others. */
+    /**
+     * The survivor's volumes are filled too. With its own files, it would keep sessions that no longer exist on the
+     * other members.
+     */
     private static Decision filled(Situation situation, RestoreSource from) {
         if (from instanceof Recovery recovery && recovery.copy() == null) {
             Set<Integer> others = new TreeSet<>(situation.members().ids());
@@ -214,7 +222,7 @@ public final class Restoration {
     }
 
     private static DataStep.FillVolumes fill(Situation situation, RestoreSource from) {
-        // A rollback must not carry out a change of the membership that waits, and a survivor must stay a member.
+        // A rollback must not apply a pending membership change, and a survivor must stay a member.
         Membership first = membership(
                 situation,
                 Rollback.isInProgress(situation) || from instanceof Recovery
@@ -229,14 +237,17 @@ public final class Restoration {
             servers.removeIf(server ->
                     recovery.copy() == null ? server == recovery.source() : !server.equals(recovery.survivor()));
         }
-        // The survivor gets the epoch that the others have got, since a server follows no leader of a lower one.
+        // The survivor gets the same epoch as the others, because a server does not follow a leader with a lower epoch.
         boolean isSecondFill = from instanceof Recovery recovery && recovery.copy() != null;
         EnsembleStatus status = situation.observed().status();
         return new DataStep.FillVolumes(
                 from, servers, first, isSecondFill ? Epochs.known(status) : Epochs.next(status));
     }
 
-    /** The membership with which these members start. The status has no groups, weights and ports, so they are those of the spec. */
+    /**
+     * Returns the membership that these members start with. Groups, weights and ports come from the spec, because the
+     * status does not store them.
+     */
     static Membership membership(Situation situation, Membership members) {
         Membership wanted = situation.desired().membership();
         Membership plain = Membership.ofMajority(0, members.voters(), members.observers());

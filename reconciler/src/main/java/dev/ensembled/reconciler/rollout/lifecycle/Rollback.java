@@ -26,22 +26,23 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * How a healthy ensemble returns to a backup when a person asks for that (docs/invariants.md, rule 16).
+ * Returns a healthy ensemble to a backup on a user's request (docs/invariants.md, rule 16).
  *
  * <ol>
- *   <li>Accept or reject the request, once. This records no restore yet: if an older CRD prunes the record, nothing follows.
- *   <li>Check that the backup can be restored, and back up the present data. The servers serve meanwhile.
- *   <li>Go on as any {@linkplain Restoration restore} does.
+ * <li>Accept or reject the request, once. No restore is recorded yet, so nothing happens if an older CRD prunes the
+ *     answer.
+ * <li>Check that the backup can be restored, and back up the current data. The servers keep serving meanwhile.
+ * <li>Continue like any other {@linkplain Restoration restore}.
  * </ol>
  *
- * <p>Until the first volume may be written, whatever goes wrong cancels the rollback, and it is never tried again.
+ * <p>Until the first volume may be written, any failure cancels the rollback. It is never retried.
  */
 public final class Rollback {
     /** Also allows for a client whose clock is wrong. */
     private static final Duration ACCEPTED_WITHIN = Duration.ofMinutes(5);
 
     private static final Duration PREPARED_WITHIN = Duration.ofHours(1);
-    /** What clients write between the backup and the end of the servers is in no backup. */
+    /** Limits the writes between the last backup and the stop of the servers, which are in no backup. */
     private static final Duration STOPPED_WITHIN = Duration.ofMinutes(1);
 
     private static final String OTHER_SERVERS = "the pods or the membership are not those for which it was requested";
@@ -105,7 +106,10 @@ public final class Rollback {
         return obstacle(situation, request);
     }
 
-    /** Why the servers must not be stopped: they are others, one may never end, or they would not come back as they are (rule 14). */
+    /**
+     * Returns why the servers must not be stopped: they have changed, one might never terminate, or they would not come
+     * back as they are (rule 14).
+     */
     private static Optional<String> obstacle(Situation situation, RollbackRequest request) {
         if (!Fingerprint.parse(request.servers()).hasSameServers(situation.fingerprint())) {
             return Optional.of(OTHER_SERVERS);
@@ -249,7 +253,7 @@ public final class Rollback {
                         "the rollback can then be undone"));
     }
 
-    /** The backup that was made for this rollback, while it is fresh. */
+    /** Returns the backup that was made for this rollback, if it is still fresh. */
     private Optional<Backup> undo(BackupStatus known) {
         return known.newest()
                 .filter(backup -> rollback.to().backup().equals(backup.rollback()))

@@ -28,13 +28,14 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * How {@code spec.stopped} ends all servers, and how they start again (docs/invariants.md, rule 18).
+ * Stops all servers for {@code spec.stopped}, and starts them again (docs/invariants.md, rule 18).
  *
  * <ol>
- *   <li>Finish a restore, a bootstrap or a rolling restart that is in progress. The ensemble need not be healthy.
- *   <li>Wait for the pause, the window, the approval and a running backup, while repairs go on. Take a last backup.
- *   <li>Scale to no replica, and record that. From then on only the objects are kept as the spec wants them, except for the pod template.
- *   <li>When the field is gone, remove the record. {@code Repair} then starts the servers as after the loss of all pods.
+ * <li>Finish any restore, bootstrap or rolling restart that is in progress. The ensemble need not be healthy.
+ * <li>Wait for the pause, the window, the approval and a running backup, while repairs continue. Take a last backup.
+ * <li>Scale to zero and record the stop. From then on, the objects still follow the spec, except for the pod template.
+ * <li>When the field is removed, clear the record. {@code Repair} then starts the servers as after the loss of all
+ *     pods.
  * </ol>
  */
 public final class Stop {
@@ -100,7 +101,7 @@ public final class Stop {
                 + " (docs/operations.md#stop-and-start)");
     }
 
-    /** Returns what holds the stop that the spec asks for, whatever is repaired meanwhile. */
+    /** Returns the gate that holds a requested stop, regardless of any repair in progress. */
     public static Optional<Decision> heldBy(Situation situation) {
         return isWanted(situation) && situation.mode() != Mode.STOPPED
                 ? unfinished(situation)
@@ -110,7 +111,10 @@ public final class Stop {
                 : Optional.empty();
     }
 
-    /** Whether a new pod template has to wait for the next start. A rolling restart that is in progress may need it to end. */
+    /**
+     * Whether a new pod template must wait for the next start. It does not wait during a rolling restart, which may
+     * need it to finish.
+     */
     public static boolean holdsRelease(Situation situation) {
         return isWanted(situation) && !isRolling(situation);
     }
@@ -121,7 +125,10 @@ public final class Stop {
                 .committedAs(situation.members().version());
     }
 
-    /** The version that all servers run before a stop. An upgrade that ends in a stop is never done, which would record it. */
+    /**
+     * Returns the version that all servers run before a stop. The version is normally recorded when a rollout is done,
+     * which an upgrade followed by a stop never reaches.
+     */
     public static Optional<String> lastVersion(Situation situation) {
         List<String> versions = situation.serving().stream()
                 .map(Server.Serving::version)
@@ -137,7 +144,10 @@ public final class Stop {
         return Optional.of(wanted.startsWith(versions.get(0) + "-") ? wanted : versions.get(0));
     }
 
-    /** Returns the step that starts a stopped ensemble, also beside a refused spec; empty if it runs or stays stopped. */
+    /**
+     * Returns the step that starts a stopped ensemble, even if its spec is rejected; empty if the ensemble runs or
+     * stays stopped.
+     */
     public static Optional<Decision> starting(Situation situation) {
         return situation.mode() == Mode.STOPPED && !isWanted(situation) ? Optional.of(START) : Optional.empty();
     }
@@ -156,7 +166,10 @@ public final class Stop {
         return awaitsSanityTest(situation) ? Optional.of("the sanity test of the pod template") : Optional.empty();
     }
 
-    /** Servers that served unseen before they ended would be given permits to bootstrap again (rule 10). */
+    /**
+     * Servers may form a quorum before the daemon observes it. If stopped then, they would later be permitted to
+     * bootstrap again (rule 10).
+     */
     private static boolean mayBeginToServe(Situation situation) {
         return !situation.isBootstrapped()
                 && situation.counted().stream()
@@ -174,7 +187,10 @@ public final class Stop {
                 .isPresent();
     }
 
-    /** The last old pod is gone before its successor has run. Servers that have failed on the template may be stopped. */
+    /**
+     * The last old pod disappears before its successor has run, so the stop waits for the sanity test. Servers that
+     * have failed on the template may be stopped.
+     */
     private static boolean awaitsSanityTest(Situation situation) {
         Observed observed = situation.observed();
         return untested(situation).isPresent()
@@ -198,7 +214,7 @@ public final class Stop {
                         || observed.instances().isEmpty());
     }
 
-    /** A stop ends the leader too, and no approval of single members covers it. */
+    /** A stop includes the leader, so approvals for single members do not cover it. */
     private static Optional<Closed> approved(Situation situation) {
         Desired desired = situation.desired();
         return desired.spec().rollout().approval() == Approval.None
@@ -231,8 +247,7 @@ public final class Stop {
         if (observed.replicas().count() > 0) {
             return stop(situation);
         }
-        // A new ensemble gets no objects: without the status, they would be taken for a sign that it has served (rule
-        // 10).
+        // A new ensemble gets no objects: if the status were lost, they would suggest that it has served (rule 10).
         boolean exists = observed.remains() || observed.status().wasBootstrapped();
         return prepareObjects
                 .apply(situation)
@@ -242,7 +257,7 @@ public final class Stop {
                 .orElseGet(() -> new Decision.Done(true));
     }
 
-    /** A server that is about to end must not be taken for one that has started. */
+    /** Waits for terminating servers first, so that they are not mistaken for servers that have started. */
     private static Decision start(Situation situation) {
         Observed observed = situation.observed();
         boolean areEnding =
@@ -252,7 +267,10 @@ public final class Stop {
                 .orElse(START);
     }
 
-    /** Waits at this gate until no member has an instance. On a node that does not answer, a server may run for ever. */
+    /**
+     * Waits at this gate until no member has an instance. Stalls after the progress deadline, because a server on an
+     * unreachable node may run forever.
+     */
     static Optional<Decision> awaitEnd(Situation situation, Gate gate, String why) {
         Instant deadline = Optional.ofNullable(situation.observed().status().rollout())
                 .filter(held -> gate.toString().equals(held.gate()))

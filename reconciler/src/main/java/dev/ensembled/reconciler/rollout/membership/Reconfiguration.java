@@ -23,20 +23,20 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The steps from the committed membership to the wanted one, one member at a time (docs/invariants.md, rule 8). Called
- * only while all members are healthy, so that every member of both memberships serves; and not while the leader may
- * refuse the request because of its credentials, if the restart that repairs this can come first.
+ * Moves the committed membership toward the desired membership, one member at a time (docs/invariants.md, rule 8). It
+ * runs only while all members are healthy, so every member of both memberships serves. If the leader may reject the
+ * request because of its credentials, the restart that fixes them comes first where possible.
  *
  * <ol>
- *   <li>Votes are counted by plain majority again, if groups are no longer wanted.
- *   <li>Learners join, in the role that they are wanted in; voters first.
- *   <li>Observers that are wanted as voters are promoted; if the current voters would be no quorum of the next ones,
- *       the observers are removed and join again as voters.
- *   <li>Voters that are wanted as observers are demoted, then members that are no longer wanted are removed: the
- *       highest id first, and the leader last. The leader is not removed while it leads: it is demoted first, upon
- *       which ZooKeeper hands the leadership to a follower that is in sync.
- *   <li>Groups and weights follow, once the members are the wanted ones.
- *   <li>The client port without TLS is opened again, if it is closed and no longer should be; {@link #closePlainPort} closes it.
+ * <li>If the spec no longer has groups, votes are counted by plain majority again.
+ * <li>Learners join in their desired role, voters first.
+ * <li>Observers that should vote are promoted. If the current voters would not be a quorum of the new voters, the
+ *     observers are removed and rejoin as voters.
+ * <li>Voters that should observe are demoted, and then surplus members are removed: the highest id first, and the
+ *     leader last. The leader is demoted before its removal, so that ZooKeeper hands the leadership to a follower that
+ *     is in sync.
+ * <li>Groups and weights are applied once the members match the spec.
+ * <li>The plaintext client port is reopened if the spec no longer requires TLS; {@link #closePlainPort} closes it.
  * </ol>
  */
 public final class Reconfiguration {
@@ -54,7 +54,7 @@ public final class Reconfiguration {
         this.following = new SyncedFollowers(situation, leader);
     }
 
-    /** Returns the next change, or the gate that holds it; empty if the membership is the wanted one. */
+    /** Returns the next change, or the gate that holds it; empty if the membership is the desired one. */
     public static Optional<Decision> next(Situation situation) {
         Optional<Member> leader = situation.observed().leader();
         Optional<Membership> committed = situation.membership();
@@ -65,8 +65,8 @@ public final class Reconfiguration {
     }
 
     /**
-     * Returns the step by which a learner joins; empty if there is none, or if something else has to come first. It does not wait for restarts that
-     * are not released, or are rejected.
+     * Returns the step that adds a learner; empty if there is none, or if a different step must come first. A join does
+     * not wait for restarts that are unreleased or rejected.
      */
     public static Optional<Decision> join(Situation situation) {
         Optional<Member> leader = situation.observed().leader();
@@ -85,13 +85,12 @@ public final class Reconfiguration {
     }
 
     /**
-     * Restarts come first unless they would wait without end: neither of two voters can be restarted, and no member can
-     * be while a server that was removed from the membership and is down uses up what the budget allows. Then the
-     * leader is asked, since it may know the previous password.
+     * Restarts come first unless they would wait forever. That happens with two voters, and while a removed server that
+     * is down uses up the PDB. The request is then sent anyway, because the leader may know the previous password.
      *
-     * <p>Restarts always come first while servers of a former owner remain. With {@code reconfigEnabled=false}, a leader refuses a
-     * reconfiguration, and a follower ignores it: it would count the votes of the next election by the former membership, and two leaders
-     * could be elected.
+     * <p>Restarts always come first while servers of a previous owner remain. With {@code reconfigEnabled=false}, a
+     * leader rejects a reconfiguration and a follower ignores it. That follower would count votes by the old
+     * membership, and two leaders could be elected.
      */
     private static boolean restartsComeFirst(Situation situation) {
         Plan plan = situation.plan();
@@ -111,9 +110,9 @@ public final class Reconfiguration {
     }
 
     /**
-     * Closes the client port without TLS, if clients have to use TLS. Called after all restarts: then each server has the port with TLS.
-     * The port's address is part of the committed membership, so one reconfiguration moves it to loopback on all servers. Existing
-     * connections stay, which is why clients are counted before.
+     * Closes the plaintext client port if clients must use TLS. This runs after all restarts, when every server has the
+     * TLS port. The port's address is part of the committed membership, so one reconfiguration moves it to loopback on
+     * all servers. Existing connections stay open, so clients are counted beforehand.
      */
     public static Optional<Decision> closePlainPort(Situation situation) {
         Optional<Member> leader = situation.observed().leader();
@@ -171,9 +170,9 @@ public final class Reconfiguration {
     }
 
     /**
-     * ZooKeeper requires that a quorum of the new voters follows before it makes them voters, and an observer does not
-     * follow. A server that is no member does, so where this is required, as beside a single voter, the observer is
-     * removed first and joins then.
+     * ZooKeeper requires a quorum of the new voters to follow the leader before it commits the change. An observer does
+     * not count as following, but a non-member does. So where necessary, as with a single voter, the observer is
+     * removed first and then rejoins.
      */
     private Decision promotion(int id, Membership to) {
         return Quorum.of(to).isFormedBy(following.members())
@@ -188,7 +187,7 @@ public final class Reconfiguration {
                 .map(id -> gated(MembershipChange.DEMOTE, id, committed.with(id, false)));
     }
 
-    /** The next leader could be a member that has to be removed as well, and the leader would change once more. */
+    /** The next leader could also be due for removal, which would cause one more leader change. */
     private boolean othersLeave() {
         return committed.ids().stream().anyMatch(id -> id != leader && !wanted.has(id));
     }
@@ -214,8 +213,8 @@ public final class Reconfiguration {
     }
 
     /**
-     * A member that handed off for its restart is restarted before it is promoted again, unless the restart has to wait for people: until
-     * then, the ensemble would tolerate fewer failures.
+     * A member that handed off the leadership is restarted before it is promoted again. If that restart waits for a
+     * user, the member is promoted first, because the ensemble tolerates fewer failures meanwhile.
      */
     private boolean waitsForItsRestart(int id) {
         return restartAfterHandOff(id)
@@ -277,8 +276,8 @@ public final class Reconfiguration {
     }
 
     /**
-     * A voter that returns after it lost its data must not wait for a window: until then, the ensemble tolerates fewer failures. Of two
-     * such voters, only the second one changes that.
+     * A voter that returns after losing its data does not wait for a window, because the ensemble tolerates fewer
+     * failures until it is back. If two voters return, only the second one restores the tolerance.
      */
     private boolean restoresTolerance(MembershipChange change, int member, Membership to) {
         boolean votesAgain = (change == MembershipChange.JOIN || change == MembershipChange.PROMOTE) && votes(member);

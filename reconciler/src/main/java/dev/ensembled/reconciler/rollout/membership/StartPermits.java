@@ -19,15 +19,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which servers may start without data of their own (docs/invariants.md, rule 10). A bootstrap member may, as long as
- * no server of the ensemble has ever served; a server that is wanted and is not in the membership may, as a learner. A
- * member of the membership may not: it has to be removed first, since the others count on what it has acknowledged.
- * A permit holds for one instance, once (rule 15).
+ * Decides which servers may start without data of their own (docs/invariants.md, rule 10). A bootstrap member may, as
+ * long as no server of the ensemble has ever served. A desired server outside the membership may start as a learner. A
+ * current member must be removed first, because the others rely on what it has acknowledged. A permit is valid once,
+ * for one instance (rule 15).
  */
 public final class StartPermits {
     /**
-     * An instance that has a start permit, and after this time still refuses its disk, will not start; before, its
-     * start script may not have seen the permit yet.
+     * How long the start script may take to see a permit. An instance that still rejects its disk after this time will
+     * not start.
      */
     private static final Duration PERMIT_TIMEOUT = Duration.ofSeconds(30);
 
@@ -40,8 +40,8 @@ public final class StartPermits {
     }
 
     /**
-     * Servers whose volumes were restored from another ensemble, if a person says so, and no server of this ensemble has ever served. Those that have
-     * data form the ensemble; the others join then.
+     * Permits servers whose volumes a user has declared as restored from a different ensemble, if no server of this
+     * ensemble has ever served. The servers with data form the ensemble, and the others join later.
      */
     private static Optional<Decision> restoredMember(Situation situation) {
         List<Member> wanted = situation.observed().members().stream()
@@ -73,8 +73,8 @@ public final class StartPermits {
     }
 
     /**
-     * Returns the instances that carry a permit which must not be used any more: their own has done its work, or they have that of another
-     * instance. Backups copy permits, and the start script of older revisions takes any permit that it finds.
+     * Returns the instances whose permit must be removed, because it has been used or belongs to a different instance.
+     * Backup tools copy permits, and the start script of older revisions accepts any permit.
      */
     public static List<Instance> spent(Observed observed) {
         Optional<Membership> committed =
@@ -149,14 +149,14 @@ public final class StartPermits {
     }
 
     /**
-     * A learner moves aside what is on its disk. A bootstrap member does not: its data may be the only copy. Of a new instance with restored data, it
-     * would not be known for a while that it has data.
+     * A learner moves its old data aside. A bootstrap member does not, because its data may be the only copy. A new pod
+     * would report restored data late, so a pod with such data is kept.
      */
     private static boolean newInstanceMayStart(StartPermit kind, Instance instance) {
         return kind == StartPermit.JOIN || instance.disk() == Disk.BLANK;
     }
 
-    /** Whether the platform delays the next start of this instance longer and longer, or its start permit is used up. */
+    /** Whether this instance is in restart backoff, or has used up its start permit. */
     private static boolean needsNewInstance(Situation situation, Instance instance) {
         boolean permitUsedUp = instance.permit().isPresent()
                 && situation.now().isAfter(instance.since().plus(PERMIT_TIMEOUT));

@@ -11,10 +11,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The followers of the leader, as far as they are certain. An observer is none, whatever role it will get. A follower
- * that was just cut off still reports that it follows; the leader no longer counts it, but does not name the ones that
- * it counts. It may count a server that still fetches its data instead. So the leader's count is trusted only if it
- * includes every server that may be counted.
+ * The servers that certainly follow the leader. Observers are excluded, whatever role they will get. A follower that
+ * was just cut off still reports that it follows. The leader no longer counts it, but reports only a number, which may
+ * include a server that is still syncing. So the leader's count is trusted only if it covers every server that might be
+ * counted.
  */
 record SyncedFollowers(Situation situation, int leader) {
 
@@ -29,7 +29,7 @@ record SyncedFollowers(Situation situation, int leader) {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Closed for a change that could lose the quorum (docs/invariants.md, rule 8). */
+    /** Closes the gate for a change that could lose the quorum (docs/invariants.md, rule 8). */
     Optional<Closed> wouldBeQuorumOf(Membership next) {
         long others = situation.observed().members().stream()
                         .filter(member -> member.id() != leader && mayBeLearner(member))
@@ -49,14 +49,14 @@ record SyncedFollowers(Situation situation, int leader) {
     }
 
     /**
-     * Not a server that is being removed and looks for a leader: it may do so without end, and is removed only after
-     * the changes of other members.
+     * Excludes a server that is being removed and looks for a leader. It may do so forever, and is removed only after
+     * the other members have changed.
      */
     private boolean mayBeLearner(Member member) {
         return member.serves() || (member.server().isNotServing() && situation.isWanted(member.id()));
     }
 
-    /** The server that copies the data is a learner, too, and no member. */
+    /** The server that takes a backup is also a learner, although it is not a member. */
     private boolean mayBeBackedUp() {
         return situation.desired().spec().backup() != null
                 && situation

@@ -30,10 +30,10 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Members that count in the membership and cannot serve in it: members that lost their data (docs/invariants.md, rule
- * 10), and members that are being removed and do not run, or do not serve by their deadline. They are removed when the
- * others are a quorum without them; this does not weaken the quorum, since they cannot vote. A member that is wanted
- * comes back as a learner.
+ * Removes members that cannot serve from the membership. These are members that lost their data (docs/invariants.md,
+ * rule 10), and surplus members that do not run or do not serve by their deadline. The others must form a quorum
+ * without them. The removal does not weaken the quorum, because these members cannot vote. A member that is still
+ * desired rejoins as a learner.
  */
 final class DataLoss {
     private DataLoss() {}
@@ -57,7 +57,10 @@ final class DataLoss {
                 .or(() -> reportedLoss(situation));
     }
 
-    /** A damaged file can look like a cause that has a remedy. No restore is offered then, but a person may still ask for one. */
+    /**
+     * A damaged file can look like a cause that has a remedy. No restore is offered then, but a user may still request
+     * one.
+     */
     private static Optional<Decision> askedInSpiteOfARemedy(Situation situation) {
         Predicate<Member> needsRepair = member -> UnavailableMember.needsRepair(situation, member);
         boolean isLost = situation.isBootstrapped()
@@ -99,9 +102,8 @@ final class DataLoss {
     }
 
     /**
-     * A member that is being removed is not restarted at another revision any more: what keeps it from serving would
-     * remain. But while the leader may refuse to remove it, it is restarted as the others are, and the rollout waits
-     * for it as long as for them.
+     * A surplus member is no longer restarted onto a new revision, so whatever keeps it from serving would remain. The
+     * exception is a leader that may reject the removal: then the member is restarted and waited for like any other.
      */
     private static boolean willNotServe(Situation situation, Member member) {
         boolean isRestarted = situation.plan().leaderHasOtherCredentials();
@@ -139,8 +141,8 @@ final class DataLoss {
     }
 
     /**
-     * Whether all of these members run, and none finds a leader. Before that, a member that has its data may report, as
-     * soon as it serves, that the members without data are not in the membership.
+     * Whether all these members run and none finds a leader. Until then, a member with data may still start serving,
+     * and report that the members without data are not in the membership.
      */
     private static boolean allFindNoLeader(Situation situation, Set<Integer> others) {
         return situation.observed().members().stream()
@@ -167,15 +169,15 @@ final class DataLoss {
                 .isPresent();
     }
 
-    /** When so many members lost their data that the others are no quorum, no step can restore it. */
+    /** Stalls the ensemble if the members that still have their data are not a quorum. */
     private static Optional<Decision> unrecoverable(Situation situation) {
         if (!situation.isBootstrapped()) {
             return Optional.empty();
         }
         Optional<Membership> known = Bootstrap.committed(
                 situation.observed().members(), situation.observed().status());
-        // Where the membership is not known, every server that has an instance may vote, also a server that the spec
-        // now wants as an observer.
+        // If the membership is unknown, every server with an instance may vote, even one that the spec now lists as an
+        // observer.
         Set<Integer> voters = known.map(Membership::voters).orElseGet(situation.observed()::instances);
         List<Member> lost = situation.observed().members().stream()
                 .filter(member -> voters.contains(member.id()) && member.lostItsData())
@@ -217,7 +219,7 @@ final class DataLoss {
     }
 
     /**
-     * The kubelet keeps restarting a container that refused its disk, and nothing is known about that disk until the container exits again. The
+     * The kubelet keeps restarting a container that rejected its disk, and nothing is known about that disk until the container exits again. The
      * reported loss stands meanwhile; otherwise the gate would alternate with {@link Gate#MEMBER_DOWN}, and notify each time. No step follows from it.
      */
     private static Optional<Decision> reportedLoss(Situation situation) {
@@ -238,7 +240,7 @@ final class DataLoss {
         return situation.counted().stream().anyMatch(isChecking) && !quorumHasItsDataWithout(situation, isChecking);
     }
 
-    /** The same at each cycle, and another one than was handled last. */
+    /** Returns a request value that is stable across cycles, and differs from the last handled request. */
     private static String newRequest(Situation situation, String source) {
         String first = source + ",1";
         return first.equals(situation.observed().status().memory().handledRestore()) ? source + ",2" : first;
@@ -255,7 +257,10 @@ final class DataLoss {
                 : "";
     }
 
-    /** How to use volumes that were restored from another ensemble; only while no server of this one has ever served. */
+    /**
+     * Explains how to use volumes that were restored from a different ensemble, if no server of this ensemble has ever
+     * served.
+     */
     private static String restoredHint(Situation situation, List<Member> lost) {
         boolean ofAnother = Bootstrap.committed(
                                 situation.observed().members(),

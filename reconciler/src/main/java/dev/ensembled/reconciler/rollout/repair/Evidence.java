@@ -22,37 +22,38 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What must be known before an instance is deleted without asking budgets, windows and approval: that no server serves
- * in it, for which the report of that server is not enough (docs/invariants.md, rule 3).
+ * Proves that an instance does not serve, before it is deleted regardless of PDBs, windows and approvals. The server's
+ * own report is not enough (docs/invariants.md, rule 3).
  *
  * <p>There are three independent sources:
  *
  * <ol>
- *   <li>The platform, for the process: its container was never started, or has ended, and nothing answers at its
- *       address. This does not depend on the report of a server, and is sufficient alone.
- *   <li>The server: all its answers say that it does not serve ({@link Server.NotServing}), or nothing listens
- *       ({@link Server.Down}); and the platform's probe finds it not ready. Both ask the same server, so a cause that
- *       makes one of them wrong makes both wrong. Together they are one source, and never sufficient.
- *   <li>The other servers: another server leads with a quorum in sync, and does not count this one among its followers.
+ * <li>The platform: the container never started or has exited, and nothing answers at its address. This source is
+ *     sufficient alone.
+ * <li>The server: it reports that it does not serve ({@link Server.NotServing}) or nothing listens ({@link
+ *     Server.Down}), and its readiness probe fails. The report and the probe ask the same server and can be wrong
+ *     together, so they count as one source, which is never sufficient.
+ * <li>The other servers: a different server leads a synced quorum, and does not count this server among its followers.
  * </ol>
  *
- * <p>Required is the first source, or the second and the third, which must have agreed for some time: a server that was
- * just cut off still reports for a moment that it follows, and so hides that the leader counts this one instead.
+ * <p>The proof needs either the first source, or the second and third in agreement for some time. The delay is needed
+ * because a different server that was just cut off still reports that it follows, which hides that the leader is
+ * counting this server instead.
  *
- * <p>While no such quorum is seen without the server, it may be part of a quorum that is not seen, and even lead it: a
- * leader that answers wrongly looks like that, with followers that serve. Then any other server that reports that it
- * serves, in any role, and any that cannot be read, is a sign that it serves. Only if every other server can be read,
- * none of them serves, and this has been so until the progress deadline, is it known that it does not serve.
+ * <p>If no quorum is visible without the server, it may belong to an unseen quorum or even lead it, as a leader does
+ * that answers wrongly while its followers serve. Any other server that serves or cannot be read then suggests that
+ * this server serves too. The proof is complete only if all other servers are readable and none has served until the
+ * progress deadline.
  *
- * <p>A server that {@linkplain #hangs hangs} reports nothing, so its silence stands in for the second source. Silence proves less than a
- * report: it counts only after the progress deadline, only with a quorum of the others, and only while the leader has no learner that
- * might be this server.
+ * <p>A server that {@linkplain #hangs hangs} reports nothing, so its silence stands in for the second source. Silence
+ * proves less than a report. It counts only after the progress deadline, only if the others are a quorum, and only
+ * while the leader has no learner that might be this server.
  *
- * <p>No time is required for a server whose log shows that the leader's data is too large for it: it cannot be about to
- * serve, and its attempts interrupt its answers so often that the sources would never agree for long.
+ * <p>There is no delay for a server whose log shows that the leader's data is too large for it. It cannot be about to
+ * serve, and its retries interrupt its answers so often that the sources would never agree for long.
  *
- * <p>The status has the time since which the sources have agreed: in it, a member whose report is contradicted is
- * unknown. In doubt, an instance leaves only as a healthy member does: {@link Unready}.
+ * <p>The status records since when the sources have agreed, and shows a member as unknown while its report is
+ * contradicted. Without proof, an instance is only evicted like a healthy member; see {@link Unready}.
  */
 public final class Evidence {
     /** Longer than a follower takes to notice that it was cut off, which is {@code syncLimit} ticks. */
@@ -83,7 +84,7 @@ public final class Evidence {
                 .allMatch(gate -> gate.check().apply(situation).isEmpty());
     }
 
-    /** What contradicts the report of a member that it does not serve; empty if nothing does. */
+    /** Returns what contradicts a member's report that it does not serve; empty if nothing does. */
     public static Optional<String> contradiction(Situation situation, Member member) {
         Evidence evidence = new Evidence(member);
         return evidence.processHasEnded()

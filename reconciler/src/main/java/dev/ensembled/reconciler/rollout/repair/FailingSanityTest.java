@@ -26,24 +26,23 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Decides what follows from a sanity test that keeps failing while all servers serve, for example at a revision that
- * asks clients for credentials which ensembled does not have.
+ * Handles a sanity test that keeps failing while all servers serve, for example on a revision that requires credentials
+ * which ensembled does not have.
  *
  * <ol>
- *   <li>The test is tried again. The status has the time since which it has failed for exactly these instances, across elections.
- *   <li>After {@code progressDeadline} the ensemble stalls at the gate of the test, which is still tried again
- *       (docs/invariants.md, rule 6).
- *   <li>A member of a revision that never passed the test with all members is a suspect. If another revision is wanted,
- *       the suspect is restarted first, without waiting for the test: this is how a revert heals (rule 7). It serves,
- *       so every gate of a healthy member except this one holds for it. So is a member that refuses the test and has a
- *       former password of ensembled.
- *   <li>The wanted revision may be bad as well, and must not spread by such restarts: unless it is the last revision
- *       that passed the test, a suspect is restarted only while no member is at the wanted revision, or if the test
- *       fails through that suspect itself and the leader, through which all writes go, is not at the wanted revision
- *       either. If the status does not have the last revision that passed, a quorum at the wanted revision counts as
- *       tested.
- *   <li>If the same instances passed the test before an election, only the leader has changed. No template is withdrawn then, and there
- *       are suspects only if the leader's revision is untested.
+ * <li>The test is retried. The status records since when it has failed for exactly these instances, across elections.
+ * <li>After {@code progressDeadline}, the ensemble stalls at the test's gate, and the retries continue
+ *     (docs/invariants.md, rule 6).
+ * <li>A member is a suspect if its revision never passed the test with all members, or if it rejects the test and has
+ *     an old ensembled password. If a different revision is desired, the suspect is restarted first, without waiting
+ *     for the test. This is how a revert heals (rule 7). A suspect serves, so all other gates for a healthy member
+ *     apply.
+ * <li>The desired revision may be bad too, and these restarts must not spread it. Unless it is the last tested
+ *     revision, a suspect is restarted in two cases only: no member runs the desired revision; or the test fails
+ *     through the suspect itself, and the leader, which handles all writes, does not run the desired revision. If the
+ *     status records no tested revision, a quorum on the desired revision counts as tested.
+ * <li>If the same instances passed the test before an election, only the leader has changed. No template is withdrawn
+ *     then, and there are suspects only if the leader's revision is untested.
  * </ol>
  */
 public final class FailingSanityTest {
@@ -95,7 +94,7 @@ public final class FailingSanityTest {
     }
 
     /**
-     * Whether the last test failed with an instance of the wanted revision, which never passed it: that revision must not
+     * Whether the last test failed with an instance of the desired revision, which never passed it: that revision must not
      * spread, except to the member through which the test fails. Other instances may have been created since then, so
      * the fingerprint of the test is not compared.
      */
@@ -132,7 +131,10 @@ public final class FailingSanityTest {
                 .or(() -> GateCheck.firstClosed(DisruptionGates.of(suspect.member()), situation));
     }
 
-    /** In the order of restarts: the member through which the test fails, then as planned. */
+    /**
+     * Returns the suspects in restart order: first the member through which the test fails, then in the order of the
+     * plan.
+     */
     private static Stream<OutdatedMember> suspects(Situation situation, FailedSanityTest failed) {
         if (!situation.restartsUpdate()) {
             return Stream.empty();
@@ -169,8 +171,8 @@ public final class FailingSanityTest {
     }
 
     /**
-     * Whether a member may refuse the test only because it has a former password of ensembled: if the Secret with the passwords was deleted, a
-     * restart is the only remedy.
+     * Whether a member may be rejecting the test only because it has an old ensembled password. If the Secret with the
+     * passwords was deleted, a restart is the only remedy.
      */
     private static boolean refusesTheNewPassword(OutdatedMember outdated, FailedSanityTest failed) {
         return Boolean.TRUE.equals(failed.refused())
@@ -179,8 +181,7 @@ public final class FailingSanityTest {
     }
 
     /**
-     * The last revision that passed may be missing in the status. But a quorum gets to a revision only by passing the test
-     * with it.
+     * The status may lack the last tested revision. But a quorum can reach a revision only by passing the test on it.
      */
     private static boolean wasTestedByQuorum(Situation situation, String wanted, String lastTested) {
         return lastTested == null && isQuorumAt(wanted, situation);

@@ -26,9 +26,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The gates that require that all members are healthy: every member can be read, serves, follows the one leader, has
- * the data that it had before, and has held this for the settle period. They must be open before each step on a healthy
- * member, and after the last one. Rules are those of docs/invariants.md.
+ * The gates that require a healthy ensemble: every member is readable, serves, follows the same leader, still has its
+ * data, and has done so for the settle period. They must be open before each step on a healthy member, and after the
+ * last step. Rules are those of docs/invariants.md.
  */
 final class HealthGates {
 
@@ -56,8 +56,8 @@ final class HealthGates {
     }
 
     /**
-     * Rule 1: an unknown member is never healthy. If it is known why it does not answer, the next gate reports that, and
-     * waits for it.
+     * Rule 1: an unknown member is never healthy. If the cause of its silence is known, the next gate reports that
+     * cause and waits.
      */
     private static Optional<Closed> everyMemberIsKnown(Situation situation) {
         return situation.counted().stream()
@@ -68,9 +68,9 @@ final class HealthGates {
     }
 
     /**
-     * Rules 2, 5 and 6: no member is down, terminating or syncing; a member that is not back by its deadline stalls the
-     * ensemble. While there is no leader, a member that looks for a leader may only lack the members that do not run,
-     * so these are reported before it. A member whose log names what a person has to repair comes first of all.
+     * Rules 2, 5 and 6: no member is down, terminating or syncing, and a member that misses its deadline stalls the
+     * ensemble. A member whose log names a cause that the user must repair is reported first. Without a leader, members
+     * that do not run come next, because the others may only be waiting for them.
      */
     private static Optional<Closed> everyMemberServes(Situation situation) {
         boolean noLeader = situation.observed().leader().isEmpty();
@@ -127,9 +127,9 @@ final class HealthGates {
     }
 
     /**
-     * Rule 5: each member votes as the committed configuration says; a member that got another role needs some time.
-     * The role that a learner reports before it is a member does not matter: in ZooKeeper 3.9.5 it calls itself a
-     * follower, without a vote.
+     * Rule 5: each member has its role in the committed configuration; a role change takes some time. The role that a
+     * learner reports before it is a member is ignored, because ZooKeeper 3.9.5 reports it as a follower although it
+     * has no vote.
      */
     private static Optional<Closed> everyMemberHasItsRole(Situation situation) {
         Optional<Membership> committed = situation.membership();
@@ -201,7 +201,7 @@ final class HealthGates {
                 .orElse(0);
     }
 
-    /** Rule 5: all of this has held for the settle period. */
+    /** Rule 5: the ensemble has been healthy for the settle period. */
     private static Optional<Closed> settled(Situation situation) {
         Duration settle = situation.desired().spec().rollout().settle();
         Instant latest = situation.counted().stream()
@@ -218,8 +218,9 @@ final class HealthGates {
     }
 
     /**
-     * The node's clock dates the readiness of an instance. If that is in the future, the two clocks differ, and only the time
-     * for which the server has served counts: otherwise a clock that is an hour off would hold the rollout for an hour.
+     * The readiness time comes from the node's clock. If it is in the future, the clocks differ, and only the time
+     * since the server began to serve counts. Otherwise a clock that is an hour ahead would hold the rollout for an
+     * hour.
      */
     private static Instant healthySince(Member member, Instant now) {
         Instant ready = member.instance()

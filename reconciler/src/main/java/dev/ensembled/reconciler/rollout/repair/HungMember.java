@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A member whose server answers neither ensembled nor its probe, on a node that is alive. Nothing else ends such a process, because pods have no
+ * A member whose server answers neither ensembled nor its probe, on a node that is alive. Nothing else kills such a process, because pods have no
  * liveness probe. It is restarted through the {@linkplain ReplacementGates replacement gates}, whether or not it is outdated.
  *
  * <p>A restart that does not help is not repeated: the next process is {@linkplain Evidence#hangs not hung} until it has been ready.
@@ -62,7 +62,9 @@ public final class HungMember {
         return Evidence.hangs(member) ? Optional.of(hung.hanging()) : hung.starting();
     }
 
-    /** Whether the status shows the member as hung: from when the leader has dropped it until its process has ended. */
+    /**
+     * Whether the status shows the member as hung, which lasts from when the leader drops it until its process exits.
+     */
     public static boolean isConfirmed(Situation situation, Member member) {
         return isTerminating(situation, member)
                 || (Evidence.hangs(member)
@@ -78,7 +80,10 @@ public final class HungMember {
                         .anyMatch(status -> status.id() == member.id() && MemberStatus.HUNG.equals(status.role()));
     }
 
-    /** The progress deadline has passed when the restart begins, which must not stall the ensemble. */
+    /**
+     * The progress deadline has already passed when the restart begins, but the termination must not stall the
+     * ensemble.
+     */
     private Optional<Closed> terminating() {
         Instant end = restartAt().plus(TERMINATION);
         return situation.now().isBefore(end)
@@ -142,7 +147,9 @@ public final class HungMember {
         return new Closed(reason(hung + advice), Optional.of(due), false, Optional.of(Gate.MEMBER_HUNG));
     }
 
-    /** Waits until the progress deadline, because the server may answer again or the obstacle may go, and stalls then. */
+    /**
+     * Waits until the progress deadline, because the server may recover or the obstacle may clear. Stalls after that.
+     */
     private Closed held(Gate gate, String state) {
         boolean stalls = deadline.hasPassed();
         return new Closed(reason(state), Optional.of(deadlineEnd()).filter(end -> !stalls), stalls, Optional.of(gate));

@@ -19,12 +19,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A member that cannot reach its volumes: no node can use them, or its node cannot mount them. If their node is deleted, and with
- * {@code spec.storage.replacement: Rolling}, it gets new volumes once the node has been gone for the progress deadline and the others are a
- * quorum, and so have all data. Otherwise a user gives it new ones. It then comes back as any {@linkplain DataLoss member with a blank disk}.
+ * A member that cannot reach its volumes, because no node can use them or its node cannot mount them. With {@code
+ * spec.storage.replacement: Rolling}, it gets new volumes once its node has been deleted for the progress deadline,
+ * provided that the others are a quorum and so have all data. Otherwise a user must give it new volumes. It then
+ * rejoins like any {@linkplain DataLoss member with a blank disk}.
  */
 record LostVolumes(Situation situation, Member member, Instance instance) {
-    /** How the scheduler says that a volume keeps a pod from a node. No step depends on it that a user has not asked for. */
+    /**
+     * Matches the scheduler's message that a volume keeps a pod off a node. Only steps that a user has requested depend
+     * on this match.
+     */
     private static final Pattern VOLUME_AFFINITY = Pattern.compile("(?i)volume('s)? node affinity");
 
     static final String DOCS = " (docs/nodes.md#recover-from-a-dead-node)";
@@ -70,7 +74,7 @@ record LostVolumes(Situation situation, Member member, Instance instance) {
         return situation.observed().volumesOf(member.id()).stream();
     }
 
-    /** A claim without a volume holds no data, and stays. */
+    /** A PVC without a volume holds no data, and stays. */
     List<String> boundClaims() {
         return volumes()
                 .filter(volume -> volume.capacityBytes() > 0)
@@ -107,17 +111,17 @@ record LostVolumes(Situation situation, Member member, Instance instance) {
                         .map(Decision::reason);
     }
 
-    /** When the member is rebuilt without a person; empty if it is not. */
+    /** Returns when the member will be rebuilt automatically; empty if it will not be. */
     Optional<Instant> rebuiltAt() {
         return node().filter(node -> isAutomatic() && held().isEmpty()).map(this::due);
     }
 
-    /** Names the node that is gone; empty if none is known to be. */
+    /** Names the deleted node; empty if no node is known to be deleted. */
     Optional<String> describe() {
         return node().map(node -> "its volume is on node " + node.name() + ", which no longer exists");
     }
 
-    /** Returns what a user does. */
+    /** Returns the advice for the user. */
     Optional<String> advice() {
         String repair = repair();
         if (!situation.hasQuorumWithout(member.id())) {

@@ -22,28 +22,24 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A leader that commits nothing after a reconfiguration (ZOOKEEPER-4708). It reports that it leads like any other
- * leader; only a write that is not answered shows it. Another server has to lead then.
+ * Replaces a leader that commits nothing after a reconfiguration (ZOOKEEPER-4708). Such a leader looks normal; only an
+ * unanswered write reveals it.
  *
  * <ol>
- *   <li>While all members follow it, it is restarted as any healthy member is: by eviction, when the disruption gates
- *       are open.
- *   <li>Some members may have left it to elect another leader and find no quorum for that, while others stay; then no
- *       server can join it any more. No budget allows its eviction, since those members are down already. Its instance
- *       is replaced like an instance that does not serve, since it does not: if the other members that have their data
- *       are a quorum, they elect one of them. It is not replaced while it is outdated: then it is not known whether
- *       those members are down because of it or because of the wanted revision.
+ * <li>While all members follow the leader, it is evicted like any healthy member, once the disruption gates are open.
+ * <li>Some members may have left to elect a new leader without finding a quorum, and no server can join the old leader
+ *     again. The PDB then allows no eviction, because those members are already down. Since the leader does not really
+ *     serve, its instance is deleted, provided that the other members with data are a quorum. An outdated leader is not
+ *     deleted, because the desired revision may be the reason why those members are down.
  * </ol>
  *
- * <p>The replacement ignores budgets and windows, so a failing sanity test is not enough for it: a server may refuse
- * the test for another reason and commit what clients write. Two more signs have to agree: the leader's zxid is still
- * that of the reconfiguration, which the session of a refused test would have changed; and another server has looked
- * for the leader all that time, and is not just starting.
+ * <p>The deletion ignores PDBs and windows, so a failing sanity test is not enough: a server may reject the test for a
+ * different reason and still commit client writes. Two more signs must agree. The leader's zxid is still that of the
+ * reconfiguration, whereas the session of a rejected test would have advanced it. And a different server, which is not
+ * just starting, has looked for the leader all that time.
  */
 final class NonCommittingLeader {
-    /**
-     * Measured from the end of the first test that failed: the longest time for which the next one waits for an answer.
-     */
+    /** The longest time that a test waits for an answer, measured from the end of the first failed test. */
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
 
     private NonCommittingLeader() {}
@@ -85,9 +81,9 @@ final class NonCommittingLeader {
     }
 
     /**
-     * The leader that committed the membership, if no write has succeeded since. The version of a membership is the
-     * zxid that committed it, and its upper half is the leader's epoch: a leader that is elected later is no suspect,
-     * since any other cause that makes the test fail would then restart one leader after the other.
+     * Returns the leader that committed the membership, if no write has succeeded since. A membership's version is the
+     * zxid that committed it, whose upper half is the leader's epoch. A leader that was elected later is not a suspect;
+     * otherwise any other cause of a failing test would restart one leader after the other.
      */
     static Optional<Member> suspect(Situation situation) {
         return situation
@@ -103,8 +99,8 @@ final class NonCommittingLeader {
     }
 
     /**
-     * The leader with which a new or restored ensemble has begun, if no write has succeeded. It gives the membership its first version, which is
-     * a reconfiguration too, and it has nothing that the others lack.
+     * Returns the first leader of a new or restored ensemble, if no write has succeeded. Giving the membership its
+     * first version is also a reconfiguration, and this leader has no data that the others lack.
      */
     private static Optional<Member> firstLeader(Situation situation) {
         return situation
@@ -150,7 +146,7 @@ final class NonCommittingLeader {
                         .anyMatch(outdated -> outdated.member().id() == leader.id());
     }
 
-    /** Whether its zxid is still that of the reconfiguration. */
+    /** Whether the leader's zxid is still that of the reconfiguration. */
     private static boolean hasCommittedNothing(Member leader) {
         return leader.server()
                 .serving()
@@ -158,7 +154,7 @@ final class NonCommittingLeader {
                 .isPresent();
     }
 
-    /** Includes servers that are no longer members: a former member that is down uses up what the budget allows. */
+    /** Includes servers that are no longer members, because they still use up the PDB while they are down. */
     private static boolean otherServerCannotJoin(Situation situation) {
         return situation.observed().members().stream()
                 .filter(member -> member.server().isNotServing())
@@ -176,8 +172,8 @@ final class NonCommittingLeader {
     }
 
     /**
-     * Whether a server runs there and answers. A server that lost its data does not get that far, and is no member
-     * until it has synced as a learner.
+     * Whether the member's server runs and answers. A server that lost its data does not get that far, and is not a
+     * member until it has synced as a learner.
      */
     private static boolean hasItsData(Member member) {
         return member.answers()
@@ -187,7 +183,10 @@ final class NonCommittingLeader {
                         .isPresent();
     }
 
-    /** The sanity test through the leader alone: it shows whether the membership commits writes, whichever members are unavailable. */
+    /**
+     * Runs the sanity test through the leader alone. This shows whether the membership commits writes, even while other
+     * members are unavailable.
+     */
     static Decision test(Member leader) {
         return new Decision.Act(
                 new DataStep.RunSanityTest(

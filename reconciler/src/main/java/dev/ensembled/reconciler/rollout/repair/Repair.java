@@ -72,7 +72,9 @@ public final class Repair {
                 .or(() -> Rejection.skipping(situation, List.of(Reconfiguration::join)));
     }
 
-    /** A rejected step gives way to another step; otherwise it is the cause of whatever gate follows it. */
+    /**
+     * A rejected step gives way to a later step. If only a closed gate follows, the rejection is reported as its cause.
+     */
     private static Optional<Decision> members(Situation situation) {
         Optional<Decision> first =
                 MEMBERS.stream().flatMap(rule -> rule.apply(situation).stream()).findFirst();
@@ -84,8 +86,8 @@ public final class Repair {
     }
 
     /**
-     * Restores what servers and clients need, apart from the objects of a change. The pod template of a StatefulSet that does not exist may be
-     * new in the spec.
+     * Restores the objects that servers and clients need, without applying a change. A missing StatefulSet needs care,
+     * because the spec's pod template may be new.
      */
     private static Optional<Decision> restoreObjects(Situation situation) {
         Observed observed = situation.observed();
@@ -101,7 +103,10 @@ public final class Repair {
         return situation.applying(damaged, false, "the servers need these objects");
     }
 
-    /** Certificates are renewed, and the released template is copied, whatever the spec is. A NetworkPolicy that does not exist may be new in it. */
+    /**
+     * Certificates are renewed and the released template is copied regardless of the spec. A missing NetworkPolicy may
+     * be new in the spec, so it counts as a change.
+     */
     private static boolean isNeeded(Situation situation, ObjectState object) {
         return switch (object.kind()) {
             case "NetworkPolicy" -> false;
@@ -116,8 +121,9 @@ public final class Repair {
     }
 
     /**
-     * Waits for the revision of new instances, which the platform computes within a moment. If it cannot, because the StatefulSet is not as
-     * wanted, the members are repaired without it, unless there are none or they still belong to a former owner.
+     * Waits for the platform to compute the revision of new instances, which normally takes a moment. If it cannot,
+     * because the StatefulSet differs from the spec, repairs continue without the revision. That requires existing
+     * instances that no longer belong to a previous owner.
      */
     private static Optional<Decision> awaitObjects(Situation situation) {
         Observed observed = situation.observed();
@@ -138,7 +144,7 @@ public final class Repair {
                 .filter(outdated -> Release.wouldHelp(situation, outdated))
                 .filter(outdated -> GateCheck.firstClosed(ReplacementGates.of(outdated.member()), situation)
                         .isEmpty())
-                // The member that has been unavailable for the longest time is broken; another one may soon be back.
+                // Prefer the member that has been unavailable longest, because the others may soon be back.
                 .min(Comparator.comparing(outdated -> outdated.instance().since()))
                 .map(outdated -> new Decision.Act(
                         new MemberStep.Replace(outdated.member().id(), outdated.instance(), outdated.reasons()),

@@ -21,18 +21,18 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The gates that decide whether an outdated or hung member may be replaced before all members are healthy, since this costs
- * nothing (docs/invariants.md, rules 4 and 7).
+ * The gates that decide whether an outdated or hung member may be replaced while the ensemble is unhealthy. Such a
+ * replacement must cost no availability (docs/invariants.md, rules 4 and 7).
  *
- * <p>{@linkplain Evidence Evidence} that no server serves in its instance is always required.
+ * <p>{@linkplain Evidence Evidence} that the instance does not serve is always required.
  *
- * <p>An instance whose process was never started cannot contribute to a quorum. An instance that crashed or whose
- * server looks for a leader can: it may soon be back, at a revision that works, and the next quorum may need it. So it
- * is replaced only while it is the only unavailable member, or after its progress deadline; and never while a member is
- * down at a wanted revision that may be bad, which would spread to servers that only need some time (rule 6).
+ * <p>An instance that never started cannot contribute to a quorum. An instance that crashed or looks for a leader may
+ * soon be back on a working revision, and the next quorum may need it. So it is replaced only if it is the only
+ * unavailable member, or after its progress deadline. It is never replaced while a member is down on a desired revision
+ * that may be bad, because that revision would spread to servers that only need time (rule 6).
  */
 final class ReplacementGates {
-    /** Gates whose reason the report of an unavailable member does not contain otherwise. */
+    /** The gates whose reason is added to the report of an unavailable member. */
     private static final Set<Gate> EXPLAINED =
             EnumSet.of(Gate.REPLACEMENT_BLIND, Gate.REPLACEMENT_QUORUM, Gate.REPLACEMENT_SANITY_TEST);
 
@@ -44,7 +44,9 @@ final class ReplacementGates {
         this.instance = member.instance().orElseThrow();
     }
 
-    /** Returns why an outdated member is not replaced although it does not serve; empty if its own report says it. */
+    /**
+     * Returns why an outdated member that does not serve is not replaced; empty if the member's own report explains it.
+     */
     static Optional<String> explain(Situation situation, Member member) {
         return situation.plan().restarts().stream()
                 .filter(outdated -> outdated.member().id() == member.id() && Release.wouldHelp(situation, outdated))
@@ -65,7 +67,7 @@ final class ReplacementGates {
     }
 
     /**
-     * While the rollout is paused, a server that crashes for a moment must not come back at the wanted revision through
+     * While the rollout is paused, a server that crashes for a moment must not come back at the desired revision through
      * a replacement.
      */
     private Optional<Closed> notPaused(Situation situation) {
@@ -73,9 +75,9 @@ final class ReplacementGates {
     }
 
     /**
-     * Rule 1. The server of an instance that is known not to run need not be read. An instance that was never started,
-     * or has not served until its deadline, is of no use to a quorum with unreadable members either, as on a node that
-     * is gone.
+     * Rule 1. A server that is known not to run need not be readable. The rule is waived for an instance that never
+     * started or has missed its deadline. Such an instance cannot help a quorum of unreadable members either, for
+     * example those on a lost node.
      */
     private Optional<Closed> othersAreKnown(Situation situation) {
         if (neverStarted() || situation.isPastDeadline(member)) {
@@ -118,8 +120,9 @@ final class ReplacementGates {
     }
 
     /**
-     * Rule 6. A server that hangs as the first on a new revision stays, as the evidence against that revision: after a restart, the
-     * rollout would try the revision again. Any other hung server that comes back on its own revision spreads nothing.
+     * Rule 6. If the first server on a new revision hangs, it is kept as evidence against that revision; after a
+     * restart, the rollout would try the revision again. Any other hung server that returns on its own revision spreads
+     * nothing.
      */
     private Optional<Closed> nextRevisionIsTrusted(Situation situation) {
         if (!Evidence.hangs(member)) {
@@ -135,12 +138,16 @@ final class ReplacementGates {
     }
 
     /**
-     * Rule 6. While a quorum serves, a member of the wanted revision has to serve too, and a revision that never passed
-     * the sanity test gets no second member before the deadline of this one: the test does not run while this member is
-     * down. Without a quorum, each member of the wanted revision has to run at least, and if the running ones could
-     * form a quorum by themselves and do not, then more of them would not help. If the whole ensemble has passed the test at
-     * that revision before, as after a revert, a member that is down there has another cause: it only has to be possible to
-     * start one.
+     * Rule 6: a revision that may be bad must not spread.
+     *
+     * <ul>
+     * <li>If the whole ensemble has passed the sanity test on it before, as after a revert, its pods only have to be
+     *     able to start.
+     * <li>While a quorum serves, the members on it must serve too. An untested revision gets no second member before
+     *     this member's deadline, because the test does not run while this member is down.
+     * <li>Without a quorum, the members on it must at least run. If they could form a quorum by themselves and do not,
+     *     more of them would not help.
+     * </ul>
      */
     private Optional<Closed> wantedRevisionIsTrusted(Situation situation) {
         if (neverStarted()) {
@@ -176,7 +183,10 @@ final class ReplacementGates {
                         .flatMap(ReplacementGates::notBack);
     }
 
-    /** The test may have failed through a former instance of the other member, so after a revert it says nothing. */
+    /**
+     * The test may have failed through an earlier instance of the other member, so that failure means nothing after a
+     * revert.
+     */
     private boolean isUntested(Situation situation, Member other) {
         boolean mayFail = SanityFailures.failsThrough(situation, other)
                 || (lastTested(situation) != null && instance.phase() == Phase.RUNNING && !instance.wouldFailAgain());
@@ -184,8 +194,7 @@ final class ReplacementGates {
     }
 
     /**
-     * Members that have come back at the wanted revision, or will: a pod that is missing or terminating comes back with
-     * it.
+     * Returns the other members that run the desired revision or will: a missing or terminating pod is recreated on it.
      */
     private List<Member> atWantedRevision(Situation situation) {
         String wanted = wantedRevision(situation);
@@ -228,7 +237,7 @@ final class ReplacementGates {
         return instance.phase() == Phase.PENDING;
     }
 
-    /** A process in a restart loop runs in between, and nothing listens. */
+    /** A crash-looping process runs between its crashes, but nothing listens on its port. */
     private static boolean notRunning(Member other) {
         return other.server().isDown()
                 || other.instance().map(Instance::knownNotRunning).orElse(true);

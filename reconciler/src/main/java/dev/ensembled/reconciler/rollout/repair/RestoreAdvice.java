@@ -15,12 +15,13 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * The ways back for an ensemble without a quorum of data. Each is a sentence that continues a reason, or empty if that way does not exist.
+ * Describes how to recover an ensemble without a quorum of data. Each method returns a sentence to append to a reason,
+ * or an empty string if that option does not exist.
  *
  * @param survivors the members that may still have their data
  */
 record RestoreAdvice(Situation situation, Set<Integer> survivors) {
-    /** The status is not written for each new zxid, so a member may have more than it says. */
+    /** The status is not written for each new zxid, so a member may be ahead of its recorded zxid. */
     String fromSurvivor() {
         // Only a server that runs has shown that it has data: one that is still starting may find a blank disk too.
         List<Integer> newestFirst = situation.observed().members().stream()

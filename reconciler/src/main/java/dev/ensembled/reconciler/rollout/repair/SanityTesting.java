@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Tests that these instances serve, in this membership and under this leader: by a write through one of them that is read back through
- * another. An election makes the test run again, also if the same member wins it, because whatever broke the quorum may also block writes.
+ * Tests that the current instances, membership and leader can commit, by writing through one member and reading back
+ * through a second. The test runs again after each election, even if the same member wins, because whatever broke the
+ * quorum may also block writes.
  */
 public final class SanityTesting {
 
@@ -52,7 +53,7 @@ public final class SanityTesting {
         if (members.isEmpty()) {
             return new Decision.Wait(Gate.SANITY_TEST, "no member that serves has a client address", Optional.empty());
         }
-        // Through the newest instance, so that a member which just came back has to process the write.
+        // Write through the newest instance, so that a member that just came back has to process the write.
         members.sort(Comparator.comparing(SanityTesting::created).reversed());
         int writer = members.get(0).id();
         int reader = members.get(members.size() > 1 ? 1 : 0).id();

@@ -7,7 +7,7 @@ import dev.ensembled.reconciler.rollout.situation.Situation;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import java.util.Map;
 
-/** Describes what a server has too little of, by the field that gives it more. */
+/** Describes a resource that a server lacks, and names the field that raises its limit. */
 final class Shortage {
     /** ZooKeeper's own default, for one client address. */
     private static final String DEFAULT_CONNECTIONS_PER_ADDRESS = "60";

@@ -21,7 +21,7 @@ import java.util.TreeSet;
  * of a write, so the daemon never gives them up (docs/invariants.md, rule 9).
  *
  * <p>A restore needs new PVCs for these members: with the old ones, it could not fill them, and two servers whose nodes return would form a
- * second quorum. The restore command retains the old volumes and deletes their PVCs, with the user's rights. The members then have blank disks,
+ * second quorum. The restore command retains the old volumes and deletes their PVCs, with the user's permissions. The members then have blank disks,
  * and the restore is that of {@linkplain DataLoss any other loss}.
  */
 public final class StrandedMembers {
@@ -33,7 +33,7 @@ public final class StrandedMembers {
         this.stranded = stranded;
     }
 
-    /** Returns these members; empty if there are none, or the others can form a quorum. */
+    /** Returns the stranded members; empty if there are none, or the others can form a quorum. */
     static Optional<StrandedMembers> of(Situation situation) {
         if (!situation.isBootstrapped() || !situation.serving().isEmpty()) {
             return Optional.empty();

@@ -19,20 +19,22 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A member that is not back: why, how long the rollout waits for it, and at which gate the ensemble stalls after that.
- * Derived from what is observed, so it survives a restart of the daemon.
+ * Explains why a member is not back, how long the rollout waits for it, and at which gate the ensemble then stalls. All
+ * of this is derived from the observation, so it survives a daemon restart.
  */
 final class UnavailableMember {
     /** About the interval at which members that move data are observed. */
     private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(10);
 
-    /** A start that takes longer than this, or than the progress deadline, is late: what is in its way is reported. */
+    /**
+     * A start is late after this time or the progress deadline, whichever is shorter. Its obstacle is then reported.
+     */
     private static final Duration USUAL_START = Duration.ofSeconds(60);
 
     /** A server also closes its connections for a moment whenever it loses its leader. */
     private static final Duration LONGER_THAN_AN_ELECTION = Duration.ofSeconds(5);
 
-    /** The gates whose cause may be gone at the next revision. */
+    /** The gates whose cause a new revision may fix. */
     private static final Set<Gate> FIXED_BY_A_PUSH = Set.of(Gate.MEMBER_MAX_BUFFER, Gate.MEMBER_VOLUME_OWNER);
 
     private final Situation situation;
@@ -53,8 +55,8 @@ final class UnavailableMember {
     }
 
     /**
-     * Whether it is known why the member does not answer: it terminates or starts, or it has only just stopped answering while a member
-     * that needs repair causes one election after the other.
+     * Whether the member's silence has a known cause: it is terminating or starting, or it has only just stopped
+     * answering while a broken member causes repeated elections.
      */
     static boolean isSilenceExplained(Situation situation, Member member) {
         UnavailableMember silent = new UnavailableMember(situation, member);
@@ -65,7 +67,7 @@ final class UnavailableMember {
                         && situation.counted().stream().anyMatch(other -> needsRepair(situation, other)));
     }
 
-    /** Whether the log of the member reveals a cause that only a person can remove. */
+    /** Whether the log of the member reveals a cause that only a user can remove. */
     static boolean needsRepair(Situation situation, Member member) {
         return new UnavailableMember(situation, member).repairGate().isPresent();
     }
@@ -130,7 +132,10 @@ final class UnavailableMember {
                         : "");
     }
 
-    /** The gate for a cause that time does not remove, so that the ensemble stalls without waiting for the deadline. */
+    /**
+     * Returns the gate for a cause that will not clear by itself, so that the ensemble stalls without waiting for the
+     * deadline.
+     */
     private Optional<Gate> repairGate() {
         return diagnosis().flatMap(found -> switch (found.cause()) {
             case RECORD_TOO_LARGE -> Optional.of(Gate.MEMBER_MAX_BUFFER);
@@ -139,7 +144,7 @@ final class UnavailableMember {
                 Optional.of(Gate.MEMBER_LOG_ZEROS).filter(gate -> !DataLoss.quorumHasItsData(situation));
             // Without a quorum, its data may be needed, and the next leader may have a higher epoch.
             case EPOCH_AHEAD -> Optional.of(Gate.MEMBER_EPOCH).filter(gate -> situation.hasQuorumWithout(member.id()));
-            // Memory is judged by the problem of the instance, and ZooKeeper frees space when it starts.
+            // Memory is judged by the instance's problem instead, and ZooKeeper frees disk space when it starts.
             case HEAP_FULL, DISK_FULL, DISK_INACCESSIBLE -> Optional.empty();
         });
     }
@@ -230,7 +235,10 @@ final class UnavailableMember {
                 .isPresent();
     }
 
-    /** If that is the leader, the others change their role while they are read. */
+    /**
+     * Whether a different member is restarting. If that member was the leader, the others change roles while they are
+     * being read.
+     */
     private boolean anotherRestarts() {
         return situation.counted().stream()
                 .filter(other -> other.id() != member.id())
@@ -259,10 +267,7 @@ final class UnavailableMember {
         return instance.message().isBlank() ? instance.reason() : instance.reason() + " (" + instance.message() + ")";
     }
 
-    /**
-     * Whether its process was ended because of memory, or was restarted after that and does not serve: it would end
-     * again.
-     */
+    /** Whether the process ran out of memory, and has not served since. It would run out again. */
     private boolean ranOutOfMemory() {
         return !member.serves()
                 && !member.isUnknown()
@@ -274,7 +279,7 @@ final class UnavailableMember {
                 .anyMatch(outdated -> outdated.member().id() == member.id() && Release.wouldHelp(situation, outdated));
     }
 
-    /** The gate that names what a person has to repair. */
+    /** The gate that names what a user has to repair. */
     private Gate stalledGate() {
         if (member.instance().isEmpty()) {
             return Gate.MEMBER_MISSING;
@@ -309,9 +314,8 @@ final class UnavailableMember {
     }
 
     /**
-     * If a member of a bootstrapped ensemble has no instance, as under a quota, only the status has the time since
-     * which it is missing; the same holds for a member whose own probe finds it ready and which answers all clients but
-     * ensembled.
+     * Only the status records since when a member has been missing, for example because of a quota. The same holds for
+     * a member that is ready and answers all clients except ensembled.
      */
     private Optional<Instant> unavailableSince() {
         if (member.instance().isPresent()) {

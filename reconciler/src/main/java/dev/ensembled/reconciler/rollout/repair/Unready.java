@@ -13,11 +13,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * An outdated member that is not ready by its progress deadline, and either serves, as with a readiness gate of its
- * revision that no controller opens; or reports that it does not serve, which
- * {@linkplain Evidence the leader's count contradicts}, as while it syncs without end. It would never become ready, so
- * it is restarted first (docs/invariants.md, rule 7). It may vote, so it leaves as a healthy member does: only while
- * all other members are healthy, and not while the sanity test fails at the wanted revision (rule 6).
+ * Restarts an outdated member that may be serving, but is not ready by its progress deadline. Either it serves, and for
+ * example has a readiness gate that no controller opens. Or it reports that it does not serve while {@linkplain
+ * Evidence the leader still counts it}, as during an endless sync. It would never become ready, so it is restarted
+ * first (docs/invariants.md, rule 7). Because it may vote, it is evicted like a healthy member: only while all other
+ * members are healthy, and not while the sanity test fails on the desired revision (rule 6).
  */
 final class Unready {
     private Unready() {}

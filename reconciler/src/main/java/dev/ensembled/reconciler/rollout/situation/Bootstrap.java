@@ -13,10 +13,10 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Whether an ensemble was ever bootstrapped, and with which members (docs/invariants.md, rule 10). It is bootstrapped
- * once: the intention is recorded while nothing of the ensemble exists, and ends with the first server that serves. If
- * anything exists without that record, the ensemble counts as bootstrapped: its status may be lost, its volumes are
- * not.
+ * Determines whether an ensemble was ever bootstrapped, and with which members (docs/invariants.md, rule 10). The
+ * bootstrap happens once. It is recorded before any object exists, and is complete when the first server serves. If
+ * objects exist without that record, the ensemble counts as bootstrapped, because its volumes may have outlived its
+ * status.
  */
 public final class Bootstrap {
     private Bootstrap() {}
@@ -43,7 +43,7 @@ public final class Bootstrap {
         return status.memory().bootstrapVoters() != null;
     }
 
-    /** The bootstrap members; as the spec wants them until they are recorded. */
+    /** Returns the recorded bootstrap members, or the spec's members if none are recorded yet. */
     public static Membership bootstrapMembership(Desired desired, EnsembleStatus status) {
         Membership wanted = desired.membership();
         if (!isRecorded(status)) {
@@ -58,7 +58,7 @@ public final class Bootstrap {
                 : bootstrapMembership;
     }
 
-    /** The committed membership as servers report it now, by its newest version; otherwise as it was reported last. */
+    /** Returns the newest committed membership that a server reports, or else the membership in the status. */
     public static Optional<Membership> committed(List<Member> members, EnsembleStatus status) {
         return Membership.newest(members.stream().map(Member::server)).or(() -> lastReported(status));
     }

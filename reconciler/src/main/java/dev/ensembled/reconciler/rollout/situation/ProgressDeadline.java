@@ -9,23 +9,24 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * How long a member may be unavailable before it has failed (docs/invariants.md, rule 6). Large data takes time, so:
+ * How long a member may be unavailable before it counts as failed (docs/invariants.md, rule 6). Large data takes time
+ * to sync, so:
  *
  * <ol>
- *   <li>each member has {@code progressDeadline}, and while the leader feeds a learner, also the time that the leader's
- *       data takes at a rate that any disk and network reaches;
- *   <li>a member that still moves data after that is late and has not failed, however slow it is;
- *   <li>unless it has moved many times the data of the leader: then it starts over repeatedly, as when the leader drops
- *       it after {@code initLimit};
- *   <li>a member that serves at last gets that time once more to become ready.
+ * <li>Each member gets {@code progressDeadline}. While the leader feeds a learner, it also gets the time to transfer
+ *     the leader's data at a conservative rate.
+ * <li>A member that still moves data after that is late rather than failed, however slow it is.
+ * <li>That ends once it has moved many times the leader's data. Its sync is then starting over repeatedly, as when the
+ *     leader drops it after {@code initLimit}.
+ * <li>A member that finally serves gets the same time again to become ready.
  * </ol>
  */
 public final class ProgressDeadline {
     /** Far less than any disk or network reaches. */
     private static final long BYTES_PER_SECOND = 4_000_000;
     /**
-     * A learner reads its own data, receives the leader's data, reads it from its socket and writes it as a snapshot,
-     * in which it takes more room than the leader's own estimate.
+     * A learner reads its own data, receives the leader's data, reads it from its socket and writes it as a snapshot.
+     * The snapshot is larger than the leader's own estimate.
      */
     private static final long MAX_TIMES_OF_DATA = 10;
 
@@ -46,14 +47,14 @@ public final class ProgressDeadline {
         return new ProgressDeadline(situation, member);
     }
 
-    /** The time for which the rollout waits for the member in any case. */
+    /** The minimum time that the rollout waits for the member. */
     public Duration duration() {
         return situation.desired().spec().rollout().progressDeadline().plus(timeForData());
     }
 
     /**
-     * The time from which the deadline counts; empty if the member is ready, or has no instance. When a member serves,
-     * only its platform still has to notice, so the time counts from then, however late the member is.
+     * Returns when the deadline started; empty if the member is ready or has no instance. Once a member serves, only
+     * the platform has yet to notice, so the deadline restarts then, however late the member is.
      */
     public Optional<Instant> since() {
         return member.instance()
@@ -63,7 +64,7 @@ public final class ProgressDeadline {
                         member.serves() && notReadySince.isBefore(servingSince()) ? servingSince() : notReadySince);
     }
 
-    /** The node's clock dates this. If that is in the future, the time counts at which it was first reported. */
+    /** This time comes from the node's clock. If it is in the future, the time of the first report is used instead. */
     private Instant notReadySince(Instance instance) {
         return instance.since().isAfter(situation.now())
                 ? reported()
@@ -80,8 +81,8 @@ public final class ProgressDeadline {
     }
 
     /**
-     * Since when the member has served. The time in the status is preferred, because the one that a server reports begins when it
-     * started to sync.
+     * Returns since when the member has served. The status is preferred, because the server's own figure includes its
+     * sync.
      */
     private Instant servingSince() {
         return reported()
@@ -92,7 +93,7 @@ public final class ProgressDeadline {
                 .orElse(situation.now());
     }
 
-    /** Whether the member has not been ready by its deadline, and no sign says that it is only late. */
+    /** Whether the member has missed its deadline, and shows no sign of progress. */
     public boolean hasPassed() {
         return !isProgressing()
                 && since().filter(since -> !situation.now().isBefore(since.plus(duration())))

@@ -10,11 +10,11 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * Which sets of servers may elect a leader and commit, by a membership: the arithmetic of ZooKeeper's QuorumMaj and,
- * where votes are counted by groups, of its QuorumHierarchical.
+ * Determines which sets of servers can elect a leader and commit. It mirrors ZooKeeper's QuorumMaj and, for groups,
+ * QuorumHierarchical.
  *
- * @param groups of voters; empty for a plain majority
- * @param weights of voters that are not 1; they count only together with groups
+ * @param groups the groups of voters; empty for a plain majority
+ * @param weights the voters' weights other than 1; they apply only with groups
  */
 public record Quorum(Set<Integer> voters, Map<Integer, Integer> groups, Map<Integer, Integer> weights) {
     public Quorum {
@@ -48,9 +48,8 @@ public record Quorum(Set<Integer> voters, Map<Integer, Integer> groups, Map<Inte
     }
 
     /**
-     * Returns how many more of these servers may fail, whichever they are, before the others are not a quorum; -1 if they
-     * are not a quorum now. Tries all sets of servers where votes are counted by groups, of which there are few, since an
-     * ensemble has few voters.
+     * Returns how many of these servers may fail, in the worst case, without losing the quorum; -1 if they are not a
+     * quorum now. With groups, this tries all subsets, which is cheap because an ensemble has few voters.
      */
     public int margin(Set<Integer> servers) {
         List<Integer> voting =

@@ -12,15 +12,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What follows from a spec or a step that is rejected. Neither keeps the ensemble from being repaired (docs/invariants.md, rule 13). */
+/** Handles rejected specs and steps. Neither keeps the ensemble from being repaired (docs/invariants.md, rule 13). */
 public final class Rejection {
-    /** The other gates of a platform often open without a person, as when a certificate is about to be issued. */
+    /** A platform's other gates often open by themselves, as when a certificate is about to be issued. */
     private static final Set<Gate> STALL_AT_ONCE =
             EnumSet.of(Gate.REFUSED_BY_API, Gate.IMMUTABLE_FIELD, Gate.FOREIGN_OBJECT, Gate.EVICTION_REFUSED);
 
     private Rejection() {}
 
-    /** Returns the rejection that only a person can resolve; empty if there is none. */
+    /** Returns the rejection that only a user can resolve; empty if there is none. */
     public static Optional<Decision> stalling(Situation situation) {
         return situation.refusal().or(() -> situation.observed().rejections().steps().stream()
                 .filter(Rejected::required)
@@ -29,7 +29,7 @@ public final class Rejection {
                 .findFirst());
     }
 
-    /** Returns the gate that holds the step of this decision; empty unless the step was rejected, and is not to be tried again yet. */
+    /** Returns the gate that holds this decision's step, if the step was rejected and its retry is not due yet. */
     public static Optional<Decision> of(Situation situation, Decision decision) {
         return decision.act().flatMap(act -> waiting(situation)
                 .filter(rejected -> rejected.step().equals(act.step().key()))
@@ -59,7 +59,7 @@ public final class Rejection {
         Optional<Decision> apply(Situation situation);
     }
 
-    /** Returns why the eviction that spreads the voters was rejected; empty if it was not, or is to be tried again. */
+    /** Returns why the eviction that spreads the voters was rejected; empty if it was not, or is to be retried. */
     public static Optional<String> ofRebalancing(Situation situation) {
         return waiting(situation)
                 .filter(rejected -> rejected.step().equals(Step.REBALANCE_KEY))
@@ -101,8 +101,8 @@ public final class Rejection {
     }
 
     /**
-     * Refuses to remove the port with TLS while the port without TLS is closed: a server that restarts would have no port for
-     * clients at all.
+     * Rejects the removal of the TLS port while the plaintext port is closed, because a restarted server would have no
+     * client port at all.
      */
     private static Optional<String> noPortForClients(Situation situation) {
         boolean closed = situation
@@ -116,7 +116,10 @@ public final class Rejection {
                 : Optional.empty();
     }
 
-    /** Refuses to adopt what does not exist: with a wrong name or namespace, a new ensemble would be created instead. */
+    /**
+     * Rejects the adoption of a StatefulSet that does not exist. Otherwise a wrong name or namespace would create a new
+     * ensemble.
+     */
     private static Optional<String> nothingToAdopt(Situation situation) {
         boolean exists = situation.isBootstrapped() || situation.observed().remains();
         return situation.desired().spec().adopt() == null || exists

@@ -10,19 +10,19 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import java.util.List;
 import java.util.Optional;
 
-/** How many replicas exist, from member 1 on, as a StatefulSet numbers its pods. */
+/** Determines how many replicas should exist. Like a StatefulSet's pods, they are numbered without gaps. */
 public final class ReplicaCount {
     private ReplicaCount() {}
 
     /**
-     * Returns the minimum number of replicas. The bootstrap members start together; later a replica is added only when
-     * the previous one has joined, and none is removed while its server is in the committed membership. None is added while
-     * servers of a former owner remain, since nothing can join them. There is none while a backup is put on the volumes,
-     * or the ensemble is stopped.
+     * Returns the minimum number of replicas. The bootstrap members start together. Later, a replica is added only
+     * after the previous replica has joined, and is not removed while its server is a committed member. No replica is
+     * added while servers of a previous owner remain, because nothing can join them. The number is zero during a
+     * restore or a stop.
      *
      * @param remains whether anything exists that may hold data of this ensemble
-     * @param volumes of the ensemble, including volumes of servers that no longer exist: where the membership is not
-     *     known, every server that may be a member has to start
+     * @param volumes all volumes of the ensemble, including those of servers that no longer exist. If the membership is
+     *     unknown, every possible member has to start
      */
     public static int wanted(
             Desired desired, List<Member> members, EnsembleStatus status, boolean remains, List<Volume> volumes) {

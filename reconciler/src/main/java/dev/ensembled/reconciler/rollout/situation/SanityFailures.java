@@ -10,7 +10,7 @@ import java.util.Objects;
 
 /** Answers questions about the failed sanity test that the status records. */
 public final class SanityFailures {
-    /** One more complete test, so that a test that fails by chance makes no member a suspect. */
+    /** Long enough for one more complete test, so that a single chance failure does not make a member a suspect. */
     public static final Duration MINIMUM_FAILURE = Duration.ofSeconds(10);
 
     private SanityFailures() {}
@@ -25,13 +25,13 @@ public final class SanityFailures {
         return situation.proof().hasSameServers(Fingerprint.parse(failed.fingerprint()));
     }
 
-    /** Whether the last test failed through this member, or through a former instance of it. */
+    /** Whether the last test failed through this member, or through a previous instance of it. */
     public static boolean failsThrough(Situation situation, Member member) {
         FailedSanityTest failed = situation.observed().status().memory().failedSanityTest();
         return failed != null && Objects.equals(failed.member(), member.id());
     }
 
-    /** Whether more than one test has failed through the present instance of a member. */
+    /** Whether more than one test has failed through the current instance of a member. */
     public static boolean keepsFailingThrough(Situation situation, Member member) {
         FailedSanityTest failed = situation.observed().status().memory().failedSanityTest();
         return failsThrough(situation, member)
@@ -41,8 +41,8 @@ public final class SanityFailures {
     }
 
     /**
-     * Whether the test kept failing through the present instance of a member, until another instance was down: a test that fails once, as because
-     * of that one, proves nothing.
+     * Whether the test was failing repeatedly through a member's current instance before a different instance went
+     * down. A single failure proves nothing, because that outage may have caused it.
      */
     public static boolean keptFailing(Situation situation, Member member, Instance down) {
         FailedSanityTest failed = situation.observed().status().memory().failedSanityTest();

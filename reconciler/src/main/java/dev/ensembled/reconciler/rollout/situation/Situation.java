@@ -28,16 +28,16 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * All the input of a decision, with what is derived from it.
+ * The input of a decision, and the facts derived from it.
  *
- * @param desired while the spec is refused, with the members that the ensemble has
- * @param refusal why nothing of the spec is rolled out; empty if it is acceptable
- * @param members the membership by which the ensemble is judged: the committed one as servers report it or as it was
- *     reported last, or else all servers that may be members; before the bootstrap, the bootstrap members
+ * @param desired the desired state; while the spec is rejected, it has the ensemble's current members
+ * @param refusal why the spec is not rolled out; empty if it is acceptable
+ * @param members the membership that the ensemble is judged by. This is the committed membership, from the servers or
+ *     the status, or else all servers that may be members. Before the bootstrap, it is the bootstrap membership
  * @param replicas how many replicas should exist now
- * @param counted the members that count for whether all members are healthy: the members of that membership, and the
- *     servers that are joining it; not the servers that are neither wanted nor members any more
- * @param ignoredGates gates that are not checked; none, except in tests that show that each gate is needed
+ * @param counted the servers that must be healthy: those members, and the servers that are joining them
+ * @param ignoredGates gates that are treated as open, to ask what else would block a step; tests also use this to show
+ *     that each gate is needed
  */
 public record Situation(
         Desired desired,
@@ -67,8 +67,9 @@ public record Situation(
     }
 
     /**
-     * Returns the members that a refused spec does not change: one for each replica. A member that lost its data is missing in the committed
-     * membership. It was a voter if a voter follows it, or if the others are an even number.
+     * Returns the desired state with the current members, one for each replica, for use while the spec is rejected. A
+     * member that lost its data is missing from the committed membership. It was a voter if a voter has a higher id, or
+     * if the remaining voters are an even number.
      */
     private static Desired asItRuns(Desired desired, Observed observed) {
         return Bootstrap.committed(observed.members(), observed.status())
@@ -112,7 +113,7 @@ public record Situation(
         return new Situation(desired, observed, plan, now, refusal, members, replicas, counted, mode, Set.copyOf(open));
     }
 
-    /** Where no server reports the membership, each server that is wanted or has an instance may be a member. */
+    /** Where no server reports the membership, each server that is desired or has an instance may be a member. */
     private static Membership possibleMembers(Desired desired, Observed observed) {
         Membership possible = desired.membership();
         for (int id : observed.instances()) {
@@ -121,7 +122,7 @@ public record Situation(
         return possible;
     }
 
-    /** How many members may be unavailable at once by the committed membership. */
+    /** How many members the committed membership can lose at once. */
     public int tolerated() {
         return ToleratedDisruptions.of(desired, observed.members(), observed.status(), now);
     }
@@ -139,7 +140,7 @@ public record Situation(
         return observed.revisions().unreleased().isEmpty();
     }
 
-    /** Whether a member that is restarted now comes back on the wanted revision. */
+    /** Whether a member that is restarted now comes back on the desired revision. */
     public boolean restartsUpdate() {
         return isReleased() && observed.target().isPresent();
     }
@@ -150,8 +151,9 @@ public record Situation(
     }
 
     /**
-     * Whether a revert may heal this member: its revision is untested, and there is a tested one to return to. After a start or a restore, and
-     * until the next sanity test passes, all servers have begun anew without a push.
+     * Whether a revert may heal this member: its revision is untested, and there is a tested revision to return to.
+     * This is false from a start or restore until the next sanity test passes, because the servers restarted without a
+     * push.
      */
     public boolean revertMayHelp(Member member) {
         EnsembleStatus status = observed.status();
@@ -168,7 +170,7 @@ public record Situation(
                         .isPresent();
     }
 
-    /** What pauses the rollout, as a clause; empty if it is not paused. */
+    /** Describes what pauses the rollout, as a clause; empty if it is not paused. */
     public Optional<String> pause() {
         return desired.spec().rollout().paused()
                 ? Optional.of("spec.rollout.paused is true")
@@ -180,7 +182,7 @@ public record Situation(
         return Bootstrap.isBootstrapped(observed);
     }
 
-    /** What the members that serve report. */
+    /** Returns the reports of the members that serve. */
     public List<Server.Serving> serving() {
         return observed.members().stream()
                 .flatMap(member -> member.server().serving().stream())
@@ -192,7 +194,7 @@ public record Situation(
         return Membership.newest(observed.members().stream().map(Member::server));
     }
 
-    /** The quorum by that membership. */
+    /** The quorum of the membership that the servers report. */
     public Optional<Quorum> quorum() {
         return membership().map(Quorum::of);
     }
@@ -216,12 +218,12 @@ public record Situation(
                 .collect(toUnmodifiableSet());
     }
 
-    /** Whether one leader has a quorum in sync, by its own count too. */
+    /** Whether a single leader has a synced quorum, both by the members' reports and by its own count. */
     public boolean hasQuorum() {
         return hasQuorumWithout(NO_MEMBER);
     }
 
-    /** Whether one leader has a quorum in sync, by its own count too, even if this member does not serve. */
+    /** Like {@link #hasQuorum}, assuming that this member does not serve. */
     public boolean hasQuorumWithout(int member) {
         Set<Integer> others =
                 servingVoters().stream().filter(id -> id != member).collect(toUnmodifiableSet());
@@ -249,7 +251,7 @@ public record Situation(
         return new Fingerprint(instancesFingerprint(), epoch, version);
     }
 
-    /** What the last successful sanity test holds for. */
+    /** The fingerprint of the last successful sanity test. */
     public Fingerprint proof() {
         return Fingerprint.parse(observed.status().sanityTested());
     }

@@ -14,16 +14,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** How many members may be unavailable at once, as the PodDisruptionBudget of the ensemble may say. */
+/** Determines how many members the ensemble's PDB may allow to be unavailable at once. */
 public final class ToleratedDisruptions {
     private ToleratedDisruptions() {}
 
     /**
-     * Returns the number by the committed membership: a spec with more voters may allow more disruptions, which would end the quorum
-     * until these voters have joined. One is tolerated even if the quorum needs all voters, so that nodes can be drained; but none while
-     * {@linkplain #isAboutToJoin another voter is about to join}, so that the drain of the next node waits for it. While no server reports
-     * the membership, the last report counts, which has no groups: then it is one if the spec has groups. There is no limit before a
-     * server has voted.
+     * Returns the number for the committed membership. The spec's membership is not used, because its new voters may
+     * not have joined yet. One disruption is tolerated even if the quorum needs all voters, so that nodes can be
+     * drained. None is tolerated while {@linkplain #isAboutToJoin a voter is about to join}, so that the next drain
+     * waits for it. While no server reports the membership, the status is used. The status has no groups, so the result
+     * is then 1 if the spec has groups. There is no limit before a server has voted.
      */
     public static int of(Desired desired, List<Member> members, EnsembleStatus status, Instant now) {
         boolean isReported =
@@ -39,8 +39,8 @@ public final class ToleratedDisruptions {
     }
 
     /**
-     * Returns the step that gives the PDB its value; empty if it has it. This is a repair, so it does not wait for a change that is refused or
-     * rejected (docs/invariants.md, rule 13).
+     * Returns the step that corrects the PDB's value; empty if it is correct. This is a repair, so a rejected change
+     * does not block it (docs/invariants.md, rule 13).
      */
     public static Optional<Decision> adjustBudget(Situation situation) {
         Observed observed = situation.observed();
@@ -54,7 +54,7 @@ public final class ToleratedDisruptions {
             return Optional.empty();
         }
         int limit = situation.desired().spec().budget().maxUnavailable();
-        // The limit of a refused spec is not rolled out. It only decides whether a closed PDB opens again.
+        // The limit of a rejected spec is not rolled out. It only decides whether a closed PDB opens again.
         int meanwhile = present.get() > 0 ? present.get() : Math.min(limit, 1);
         int allowed = situation.refusal().isPresent() ? meanwhile : limit;
         int value = Math.min(allowed, situation.tolerated());
@@ -66,9 +66,10 @@ public final class ToleratedDisruptions {
     }
 
     /**
-     * Whether a server is going to be a voter, as after it lost its data, and all others are ready. The budget must be 0 before that server becomes
-     * ready, since a drain could otherwise evict a voter before the daemon notices. It is not 0 while a restart may be the repair, because Kubernetes
-     * would refuse that eviction: while another server is not ready, after the progress deadline of this one, and while the sanity test fails.
+     * Whether a server is about to become a voter, as after it lost its data, while all others are ready. The PDB must
+     * be 0 before that server becomes ready; otherwise a drain could evict a voter before the daemon notices. The PDB
+     * stays open whenever a restart may be the repair, because Kubernetes would reject that eviction: while a different
+     * server is not ready, after the joining server's progress deadline, and while the sanity test fails.
      */
     private static boolean isAboutToJoin(
             Desired desired, List<Member> members, Membership committed, EnsembleStatus status, Instant now) {

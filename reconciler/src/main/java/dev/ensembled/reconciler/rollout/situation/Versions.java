@@ -23,14 +23,14 @@ public final class Versions {
 
     private Versions() {}
 
-    /** Why the wanted version or image is refused. */
+    /** Why the desired version or image is rejected. */
     static Optional<String> refusal(Situation situation) {
         return downgrade(situation).or(() -> imageOfAnotherVersion(situation));
     }
 
     /**
-     * All rules for upgrades go by {@code spec.version}, so a server that is restarted with an image of another version would bypass
-     * them. An image that all servers have already changes nothing, and neither does one whose tag a server has shown to be wrong.
+     * All upgrade rules use {@code spec.version}, so an image of a different version would bypass them. The image is
+     * accepted if all servers already run it, or if a server has shown that its tag is wrong.
      */
     private static Optional<String> imageOfAnotherVersion(Situation situation) {
         EnsembleSpec spec = situation.desired().spec();
@@ -45,7 +45,7 @@ public final class Versions {
         boolean tagIsWrong = byImage.get(true).stream()
                 .flatMap(member -> member.server().serving().stream())
                 .anyMatch(serving -> runs(serving, spec.version()));
-        // While there is no pod, as during a restore, the pod template tells which image the servers had.
+        // Without pods, as during a restore, the pod template shows which image the servers had.
         boolean changesImage = situation.observed().instances().isEmpty()
                 ? !situation.isReleased() && !isImageOfTemplate(situation)
                 : !byImage.get(false).isEmpty();
@@ -73,8 +73,8 @@ public final class Versions {
     }
 
     /**
-     * While some server has never run the newer version, a revert brings the
-     * ensemble back; after that, the older version may be unable to read what the newer one has written.
+     * A revert is allowed as long as some server has never run the newer version. After that, the older version may be
+     * unable to read the data.
      */
     private static Optional<String> downgrade(Situation situation) {
         String wanted = situation.desired().spec().version();
@@ -94,7 +94,10 @@ public final class Versions {
                 : Optional.empty();
     }
 
-    /** Members that run the wanted version; not learners, which may be created at it before any member is upgraded. */
+    /**
+     * Returns the members that run the desired version. Learners are excluded, because they may be created on it before
+     * any member is upgraded.
+     */
     public static Stream<Member> upgraded(Situation situation, String wanted) {
         return situation.counted().stream()
                 .filter(member -> situation.members().has(member.id()))
@@ -110,7 +113,7 @@ public final class Versions {
                 .isPresent();
     }
 
-    /** Whether a version is of an older minor version than another one, whose data it may be unable to read. */
+    /** Whether the first version has an older minor version than the second, and so may be unable to read its data. */
     public static boolean isOlderMinor(String version, String other) {
         return minor(version) < minor(other);
     }
