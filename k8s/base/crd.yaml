@@ -1237,6 +1237,10 @@ spec:
                       - "node"
                       type: "object"
                     type: "array"
+                  pendingTemplate:
+                    description: "Digest of the pod template that waits for its release.\
+                      \ Absent if none does."
+                    type: "string"
                   rebalance:
                     description: "The placement that is not rebalanced again. Absent\
                       \ once it has improved."
@@ -2725,6 +2729,10 @@ spec:
                       - "node"
                       type: "object"
                     type: "array"
+                  pendingTemplate:
+                    description: "Digest of the pod template that waits for its release.\
+                      \ Absent if none does."
+                    type: "string"
                   rebalance:
                     description: "The placement that is not rebalanced again. Absent\
                       \ once it has improved."

@@ -266,8 +266,8 @@ public final class StatusReport {
     /** Mentions a pushed change that waits for the user, because it may fix a member that failed after the push. */
     private String waitingRelease(Decision.Stalled stalled) {
         return Release.heldBy(situation)
-                .filter(gate -> stalled.gate() == Gate.SANITY_TEST
-                        || stalled.gate().isAboutMember())
+                .filter(gate ->
+                        stalled.gate() == Gate.SANITY_TEST || stalled.gate().isAboutMember())
                 .filter(gate -> gate.closedGate().orElseThrow().waitsFor() == WaitsFor.PEOPLE)
                 .map(gate -> ". A pushed change is not released yet: " + gate.reason())
                 .orElse("");

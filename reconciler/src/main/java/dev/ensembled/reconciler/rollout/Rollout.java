@@ -70,7 +70,8 @@ public final class Rollout {
     }
 
     private static Optional<Decision> recordBootstrap(Situation situation) {
-        return situation.mode() == Mode.NEW && !Bootstrap.isRecorded(situation.observed().status())
+        return situation.mode() == Mode.NEW
+                        && !Bootstrap.isRecorded(situation.observed().status())
                 ? Optional.of(Bootstrap.begin(situation, "the ensemble does not exist yet"))
                 : Optional.empty();
     }

@@ -171,8 +171,12 @@ public final class Release {
             case NEW -> Optional.empty();
             case STOPPED -> situation.isBootstrapped() ? awaitStart() : Optional.empty();
             case STARTING ->
-                failedCanary().or(this::awaitRollback).or(this::awaitStartUnlessFailed).or(this::awaitPermission);
-            case RUNNING, PREPARING_ROLLBACK -> failedCanary().or(this::awaitRollback).or(this::awaitPermission);
+                failedCanary()
+                        .or(this::awaitRollback)
+                        .or(this::awaitStartUnlessFailed)
+                        .or(this::awaitPermission);
+            case RUNNING, PREPARING_ROLLBACK ->
+                failedCanary().or(this::awaitRollback).or(this::awaitPermission);
             case RESTORING ->
                 situation.observed().status().wasBootstrapped()
                         ? failedCanary().or(this::awaitRollback).or(this::awaitPermission)
@@ -343,7 +347,9 @@ public final class Release {
         EnsembleStatus status = situation.observed().status();
         return status.condition(PENDING)
                 .filter(condition -> isAbout(condition, status.memory(), digest(revision))
-                        || Objects.equals(condition.observedGeneration(), situation.desired().generation()))
+                        || Objects.equals(
+                                condition.observedGeneration(),
+                                situation.desired().generation()))
                 .map(Condition::lastTransitionTime);
     }
 

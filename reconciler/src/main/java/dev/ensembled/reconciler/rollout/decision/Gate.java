@@ -208,7 +208,24 @@ public enum Gate {
     /** Whether the gate reports a problem of a single member. */
     public boolean isAboutMember() {
         return switch (this) {
-            case MEMBER_HUNG, MEMBER_DOWN, MEMBER_ROLE, MEMBER_UNSCHEDULABLE, MEMBER_IMAGE, MEMBER_VOLUME, MEMBER_VOLUME_OWNER, MEMBER_NOT_STARTING, MEMBER_CRASHING, MEMBER_OUT_OF_MEMORY, MEMBER_MAX_BUFFER, MEMBER_LOG_ZEROS, MEMBER_EPOCH, MEMBER_NOT_LISTENING, MEMBER_NOT_SERVING, MEMBER_NOT_READY, MEMBER_MISSING, MEMBER_DATA -> true;
+            case MEMBER_HUNG,
+                    MEMBER_DOWN,
+                    MEMBER_ROLE,
+                    MEMBER_UNSCHEDULABLE,
+                    MEMBER_IMAGE,
+                    MEMBER_VOLUME,
+                    MEMBER_VOLUME_OWNER,
+                    MEMBER_NOT_STARTING,
+                    MEMBER_CRASHING,
+                    MEMBER_OUT_OF_MEMORY,
+                    MEMBER_MAX_BUFFER,
+                    MEMBER_LOG_ZEROS,
+                    MEMBER_EPOCH,
+                    MEMBER_NOT_LISTENING,
+                    MEMBER_NOT_SERVING,
+                    MEMBER_NOT_READY,
+                    MEMBER_MISSING,
+                    MEMBER_DATA -> true;
             default -> false;
         };
     }

@@ -42,7 +42,6 @@ public final class DueBackup {
         BackupSpec spec = desired.spec().backup();
         Optional<BackupStatus> known = observed.backups().status();
         if (spec == null
-                
                 || !isQuiet(Situation.of(desired, observed, now), decision)
                 || known.filter(status -> status.running() == null).isEmpty()) {
             return Optional.empty();

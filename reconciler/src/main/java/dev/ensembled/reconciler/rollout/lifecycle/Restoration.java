@@ -171,7 +171,8 @@ public final class Restoration {
 
     /** Returns the next step of the restore in progress, or the gate that holds it. */
     public static Decision next(Situation situation) {
-        RestoreSource from = situation.observed().status().memory().restoreSource().orElseThrow();
+        RestoreSource from =
+                situation.observed().status().memory().restoreSource().orElseThrow();
         Replicas replicas = situation.observed().replicas();
         if (replicas.count() > 0) {
             return new Decision.Act(

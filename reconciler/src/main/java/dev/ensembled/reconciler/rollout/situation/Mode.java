@@ -40,7 +40,8 @@ public enum Mode {
         if (!Bootstrap.isBootstrapped(observed)) {
             return NEW;
         }
-        boolean allStarting = observed.status().sanityTested() == null && counted.stream().noneMatch(Member::isHealthy);
+        boolean allStarting =
+                observed.status().sanityTested() == null && counted.stream().noneMatch(Member::isHealthy);
         return allStarting ? STARTING : RUNNING;
     }
 

@@ -103,7 +103,17 @@ public record Situation(
                 .filter(member -> members.has(member.id())
                         || (desired.wants(member.id()) && desired.replicasUpTo(member.id()) <= replicas))
                 .toList();
-        return new Situation(desired, observed, plan, now, refusal, members, replicas, counted, Mode.of(observed, counted), Set.of());
+        return new Situation(
+                desired,
+                observed,
+                plan,
+                now,
+                refusal,
+                members,
+                replicas,
+                counted,
+                Mode.of(observed, counted),
+                Set.of());
     }
 
     /** Returns this situation with these gates open too. */

@@ -281,8 +281,8 @@ public record EnsembleStatus(
                     List<LostVolume> lostVolumes,
             @JsonPropertyDescription("Digest of the pod template that waits for its release. Absent if none does.")
                     String pendingTemplate) {
-        public static final Memory NOTHING = new Memory(null, 
-                null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
+        public static final Memory NOTHING = new Memory(
+                null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
 
         public Memory {
             chroots = chroots == null ? List.of() : List.copyOf(chroots);
@@ -408,7 +408,8 @@ public record EnsembleStatus(
                     copy.recovering,
                     copy.stopped,
                     copy.rebalance,
-                    copy.lostVolumes, copy.pendingTemplate);
+                    copy.lostVolumes,
+                    copy.pendingTemplate);
         }
 
         /** A mutable copy of the components. */
@@ -429,7 +430,7 @@ public record EnsembleStatus(
             private Boolean stopped = Memory.this.stopped;
             private RebalanceAttempt rebalance = Memory.this.rebalance;
             private List<LostVolume> lostVolumes = Memory.this.lostVolumes;
-private String pendingTemplate = Memory.this.pendingTemplate;
+            private String pendingTemplate = Memory.this.pendingTemplate;
         }
     }
 

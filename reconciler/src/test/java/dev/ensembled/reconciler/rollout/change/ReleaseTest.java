@@ -145,8 +145,8 @@ class ReleaseTest {
                 scene.observed().status(), scene.desired(), scene.observed(), waits, Optional.empty(), Scene.NOW);
         Condition pending = status.condition(Release.PENDING).orElseThrow();
         EnsembleStatus reworded = ofAnEarlierSpec(status, "reworded");
-        EnsembleStatus pruned =
-                ofAnEarlierSpec(status, pending.message()).withMemory(status.memory().withPendingTemplate(null));
+        EnsembleStatus pruned = ofAnEarlierSpec(status, pending.message())
+                .withMemory(status.memory().withPendingTemplate(null));
 
         assertThat(pendingSince(scene.reported(reworded))).contains(pending.lastTransitionTime());
         assertThat(pendingSince(scene.reported(pruned))).contains(pending.lastTransitionTime());

@@ -108,7 +108,7 @@ class CustomResourceDefinitionTest {
                         "stopped",
                         "rebalance",
                         "lostVolumes",
-"pendingTemplate");
+                        "pendingTemplate");
     }
 
     private static Map<String, JSONSchemaProps> properties() {
