@@ -2,6 +2,7 @@ package dev.ensembled.reconciler.cycle;
 
 import dev.ensembled.reconciler.accept.SourceState;
 import dev.ensembled.reconciler.cycle.Platform.ReadMode;
+import dev.ensembled.reconciler.cycle.Reporter.Report;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.history.History;
 import dev.ensembled.reconciler.observed.Observed;
@@ -17,7 +18,6 @@ import dev.ensembled.reconciler.rollout.lifecycle.DueBackup;
 import dev.ensembled.reconciler.rollout.membership.StartPermits;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
-import dev.ensembled.reconciler.spec.model.EnsembleStatus.RolloutStatus;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
 import dev.ensembled.reconciler.state.PerEnsemble;
 import java.time.Clock;
@@ -114,17 +114,6 @@ public final class ReconcileCycle {
 
         public EnsembleStatus status() {
             return ensemble.status();
-        }
-
-        /** Returns the decision or, if its step was blocked or failed, the gate that the status reports instead. */
-        private Decision reported() {
-            RolloutStatus rollout = status().rollout();
-            return decision.act()
-                    .flatMap(act -> Gate.named(rollout.gate()))
-                    .map(gate -> stalled()
-                            ? new Decision.Stalled(gate, rollout.reason())
-                            : (Decision) new Decision.Wait(gate, rollout.reason(), Optional.empty()))
-                    .orElse(decision);
         }
 
         /** The outcome of the step; empty if none was tried. */
@@ -230,11 +219,11 @@ public final class ReconcileCycle {
         Desired desired = Desired.of(accepted);
         Observation view = observe(accepted, desired);
         unreported.put(accepted.id(), view.observed());
-        Result result = view.decision()
+        Turn turn = view.decision()
                 .act()
                 .map(act -> act(accepted, desired, view.observed(), act))
-                .orElseGet(() -> hold(accepted, desired, view));
-        Result last = backUp(desired, result).orElse(result);
+                .orElseGet(() -> new Turn(hold(accepted, desired, view)));
+        Result last = backUp(desired, turn.result(), turn.reported()).orElse(turn.result());
         History history = histories.record(last, clock.instant());
         StartPermits.spent(view.observed()).forEach(instance -> platform.removePermit(desired, instance));
         Optional.ofNullable(last.status().connection()).ifPresent(strings -> platform.publish(desired, strings));
@@ -249,9 +238,8 @@ public final class ReconcileCycle {
     }
 
     /** Starts a backup if one is due. A backup does not affect the servers, so it is not a step of the rollout. */
-    private Optional<Result> backUp(Desired desired, Result result) {
+    private Optional<Result> backUp(Desired desired, Result result, Decision held) {
         Instant now = clock.instant();
-        Decision held = result.reported();
         return DueBackup.of(desired, result.observed(), held, now)
                 .map(due -> new Attempt(due, "it is due", take(due, desired, result.observed()), now, clock.instant()))
                 // If the backup did not start, the next cycle retries; nothing waits for it.
@@ -260,7 +248,7 @@ public final class ReconcileCycle {
                         new Result(result.ensemble(), held, Optional.of(begun), result.observed(), History.EMPTY));
     }
 
-    private Result act(StoredEnsemble accepted, Desired desired, Observed observed, Decision.Act act) {
+    private Turn act(StoredEnsemble accepted, Desired desired, Observed observed, Decision.Act act) {
         StoredEnsemble announced =
                 act.step().kind().isDisruptive() ? reporter.announce(accepted, desired, observed, act) : accepted;
         Instant began = clock.instant();
@@ -269,6 +257,7 @@ public final class ReconcileCycle {
         rejected.recordAttempt(accepted, attempt);
         Observed after = observed.withRejections(rejections(accepted));
         return afterRepeatedTest(accepted, desired, after, attempt)
+                .map(Turn::new)
                 .orElseGet(() -> report(announced, desired, after, act, attempt));
     }
 
@@ -291,20 +280,29 @@ public final class ReconcileCycle {
         return Optional.of(new Result(accepted.with(status), next, Optional.empty(), proven, History.EMPTY));
     }
 
-    private Result report(StoredEnsemble accepted, Desired desired, Observed after, Decision.Act act, Attempt attempt) {
+    private Turn report(StoredEnsemble accepted, Desired desired, Observed after, Decision.Act act, Attempt attempt) {
         Outcome outcome = attempt.outcome();
         Optional<Decision> instead =
                 outcome.rejection().map(rejection -> decide(accepted, desired, after, attempt.ended()));
         if (instead.filter(Decision::isDone).isPresent()) {
             // The spec does not need the rejected step, so no rollout has begun.
             EnsembleStatus ready = reporter.report(accepted, desired, after, instead.get());
-            return new Result(accepted.with(ready), instead.get(), Optional.of(attempt), after, History.EMPTY);
+            return new Turn(
+                    new Result(accepted.with(ready), instead.get(), Optional.of(attempt), after, History.EMPTY));
         }
         // A rejection must not hide what else the ensemble waits for, such as a member that is down.
-        EnsembleStatus status = instead.filter(next -> next.closedGate().isPresent())
-                .map(next -> reporter.report(accepted, desired, after, next))
+        Report report = instead.filter(next -> next.closedGate().isPresent())
+                .map(next -> new Report(reporter.report(accepted, desired, after, next), next))
                 .orElseGet(() -> reporter.report(accepted, desired, after, act, outcome));
-        return new Result(accepted.with(status), act, Optional.of(attempt), after, History.EMPTY);
+        Result result = new Result(accepted.with(report.status()), act, Optional.of(attempt), after, History.EMPTY);
+        Decision reported = report.decision();
+        // A rejection stalls the ensemble even if the reported gate alone would not.
+        return new Turn(
+                result,
+                reported.closedGate()
+                        .filter(gate -> result.stalled())
+                        .<Decision>map(gate -> new Decision.Stalled(gate, reported.reason()))
+                        .orElse(reported));
     }
 
     private Outcome take(Step step, Desired desired, Observed observed) {
@@ -345,6 +343,17 @@ public final class ReconcileCycle {
                 return backups.begin(desired, observed, filling);
             }
         });
+    }
+
+    /**
+     * The result of a cycle before any backup starts.
+     *
+     * @param reported the result's decision or, if its step was blocked or failed, the gate that was reported instead
+     */
+    private record Turn(Result result, Decision reported) {
+        Turn(Result result) {
+            this(result, result.decision());
+        }
     }
 
     private record Observation(Observed observed, Decision decision, Instant decidedAt) {}

@@ -77,7 +77,7 @@ final class Reporter {
     StoredEnsemble announce(StoredEnsemble accepted, Desired desired, Observed observed, Decision.Act act) {
         EnsembleStatus before = lastReported(accepted);
         EnsembleStatus status = status(accepted, before, desired, observed, act);
-        String step = act.step().describe();
+        String step = act.step().identity();
         boolean again = step.equals(announcedSteps.get(accepted.id()));
         EnsembleStatus announced = again ? before.withMembers(status.members()) : status;
         write(accepted, announced, true);
@@ -85,35 +85,36 @@ final class Reporter {
         return accepted.with(announced);
     }
 
+    /** A written status, and the decision that it shows. */
+    record Report(EnsembleStatus status, Decision decision) {}
+
     /** Reports a decision to act, together with the outcome of its step. */
-    EnsembleStatus report(
-            StoredEnsemble accepted, Desired desired, Observed observed, Decision.Act act, Outcome outcome) {
+    Report report(StoredEnsemble accepted, Desired desired, Observed observed, Decision.Act act, Outcome outcome) {
         return outcome.accept(new Outcome.Visitor<>() {
             @Override
-            public EnsembleStatus visit(Outcome.Applied applied) {
+            public Report visit(Outcome.Applied applied) {
                 EnsembleStatus status = status(accepted, lastReported(accepted), desired, observed, act);
                 EnsembleStatus after = act.step().recordIn(status, observed);
                 Events.ofStep(act.step()).forEach(event -> store.publish(accepted.id(), event));
-                return writeUnblocked(accepted, after);
+                return new Report(writeUnblocked(accepted, after), act);
             }
 
             @Override
-            public EnsembleStatus visit(Outcome.Blocked refusal) {
-                return report(
-                        accepted,
-                        desired,
-                        observed,
-                        new Decision.Wait(refusal.gate(), refusal.reason(), Optional.empty()));
+            public Report visit(Outcome.Blocked refusal) {
+                Decision blocked = new Decision.Wait(refusal.gate(), refusal.reason(), Optional.empty());
+                return new Report(report(accepted, desired, observed, blocked), blocked);
             }
 
             @Override
-            public EnsembleStatus visit(Outcome.SanityTestFailed failure) {
+            public Report visit(Outcome.SanityTestFailed failure) {
                 return report(accepted, desired, observed, act.step(), failure);
             }
 
             @Override
-            public EnsembleStatus visit(Outcome.Stale stale) {
-                return writeUnblocked(accepted, status(accepted, lastReported(accepted), desired, observed, act));
+            public Report visit(Outcome.Stale stale) {
+                return new Report(
+                        writeUnblocked(accepted, status(accepted, lastReported(accepted), desired, observed, act)),
+                        act);
             }
         });
     }
@@ -126,7 +127,7 @@ final class Reporter {
     }
 
     /** Reports a failed sanity test as a closed gate, and records when it first failed for these instances. */
-    private EnsembleStatus report(
+    private Report report(
             StoredEnsemble accepted, Desired desired, Observed observed, Step test, Outcome.SanityTestFailed failure) {
         EnsembleStatus before = lastReported(accepted);
         FailedSanityTest failed = test.failure(
@@ -138,7 +139,7 @@ final class Reporter {
         EnsembleStatus remembering = status.withMemory(status.memory().failing(failed));
         write(accepted, remembering, false);
         Events.ofDecision(before, decision).forEach(event -> store.publish(accepted.id(), event));
-        return remembering;
+        return new Report(remembering, decision);
     }
 
     /**

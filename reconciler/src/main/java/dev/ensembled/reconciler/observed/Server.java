@@ -177,7 +177,7 @@ public sealed interface Server {
         }
     }
 
-    /** The role or the state, for display. */
+    /** The role or state as {@code status.members[].role} stores it. Later cycles compare these values, so they must not change. */
     String describe();
 
     /** Details about the state, for display; empty if the server serves. */
