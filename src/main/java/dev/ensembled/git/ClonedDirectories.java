@@ -13,11 +13,11 @@ import org.eclipse.jgit.storage.file.FileRepositoryBuilder;
 import org.eclipse.jgit.transport.URIish;
 import org.eclipse.jgit.util.FS;
 
-/** The repositories on this machine from which a working tree was cloned. */
+/** Finds the local repositories from which a working tree was cloned. */
 public final class ClonedDirectories {
     private ClonedDirectories() {}
 
-    /** Returns the real paths of the remotes that are directories; none for a directory outside of a working tree. */
+    /** Returns the real paths of the remotes that are local directories; empty outside a working tree. */
     public static List<Path> of(Path directory) {
         FileRepositoryBuilder clone = new FileRepositoryBuilder().findGitDir(directory.toFile());
         if (clone.getGitDir() == null) {
@@ -25,7 +25,7 @@ public final class ClonedDirectories {
         }
         try {
             File common = clone.setup().getGitCommonDir();
-            // Not by opening the repository, which reads the configuration of the machine by running git
+            // Read the file directly: opening the repository would run git to read the system configuration.
             FileBasedConfig config =
                     new FileBasedConfig(new File(common == null ? clone.getGitDir() : common, "config"), FS.DETECTED);
             config.load();
@@ -34,11 +34,11 @@ public final class ClonedDirectories {
                     .flatMap(url -> directory(url).stream())
                     .toList();
         } catch (IOException | ConfigInvalidException | IllegalArgumentException e) {
-            return List.of(); // git itself says what is wrong with a clone
+            return List.of(); // git itself reports a broken clone
         }
     }
 
-    /** Returns the directory of a repository on this machine; empty for one elsewhere. */
+    /** Returns the directory of a local repository; empty if the URL is remote. */
     public static Optional<Path> directory(String url) {
         try {
             URIish address = new URIish(url);

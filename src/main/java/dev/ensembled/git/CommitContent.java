@@ -13,14 +13,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A commit with the parsed content of its files, without their text.
+ * A commit and the parsed content of its files, without the raw text.
  *
- * @param commit the commit, as it is shown to people
- * @param unread directories that were not read
- * @param parsed the parsed content
- * @param notes the notes from reading the commit and from parsing its files
- * @param files the result of each file
- * @param others the violations that only appear in the comparison with the store
+ * @param commit the commit details shown to users
+ * @param unread the directories that were not read
+ * @param notes the warnings from reading the commit and parsing its files
+ * @param files the result for each file
+ * @param storeViolations the violations found only by comparing the commit with the store
  */
 record CommitContent(
         GitState.Commit commit,
@@ -28,7 +27,7 @@ record CommitContent(
         ParsedCommit parsed,
         List<String> notes,
         List<GitState.File> files,
-        List<Violation> others) {
+        List<Violation> storeViolations) {
 
     static CommitContent of(CommitFiles snapshot, ParsedCommit parsed) {
         List<String> notes = new ArrayList<>(snapshot.notes());
@@ -57,13 +56,13 @@ record CommitContent(
                 List.of());
     }
 
-    /** The same commit, with the violations of a new comparison with the store, which replace the previous ones. */
-    CommitContent with(List<Violation> others) {
-        return new CommitContent(commit, unread, parsed, notes, files, others);
+    /** Returns a copy with the violations from a new comparison with the store, replacing the previous ones. */
+    CommitContent with(List<Violation> storeViolations) {
+        return new CommitContent(commit, unread, parsed, notes, files, storeViolations);
     }
 
-    /** All violations of the commit. */
     List<Violation> violations() {
-        return Stream.concat(parsed.violations().stream(), others.stream()).toList();
+        return Stream.concat(parsed.violations().stream(), storeViolations.stream())
+                .toList();
     }
 }

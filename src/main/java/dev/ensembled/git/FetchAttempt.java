@@ -40,16 +40,18 @@ import org.eclipse.jgit.revwalk.RevWalk;
 import org.jboss.logging.Logger;
 
 /**
- * One fetch, run by its own thread, which is abandoned at the deadline:
+ * A single fetch. It runs in its own thread, which is abandoned at the deadline. The steps are:
  *
  * <ol>
  *   <li>read the credentials;
- *   <li>ask the server for the newest commit of the reference; if that commit was read last, end here;
+ *   <li>ask the server for the newest commit of the reference, and stop if it is unchanged;
  *   <li>transfer the commit, unless the local clone has it;
  *   <li>verify its signature, if one is required;
- *   <li>require that it may come after the last accepted commit;
- *   <li>read its files. If the clone turns out to be damaged in any of these steps, delete it and transfer once more.
+ *   <li>check that it may follow the last accepted commit;
+ *   <li>read its files.
  * </ol>
+ *
+ * <p>If any step finds the clone damaged, the clone is deleted and the transfer is retried once.
  */
 final class FetchAttempt implements Runnable {
     private static final Logger LOG = Logger.getLogger(FetchAttempt.class);
@@ -60,7 +62,7 @@ final class FetchAttempt implements Runnable {
     private final Deadline deadline;
     private final CommitOrder order;
     private final Optional<CommitFiles> previous;
-    private final Optional<OversizedCommit> refused;
+    private final Optional<OversizedCommit> oversized;
     private final LocalClone clone;
     private volatile boolean cancelled;
     private volatile String head;
@@ -70,11 +72,11 @@ final class FetchAttempt implements Runnable {
     private volatile Throwable unexpected;
 
     /**
-     * Creates an attempt that has not started.
+     * Creates an attempt without starting it.
      *
      * @param order decides whether a commit may be accepted
      * @param previous the result of the last fetch
-     * @param refused the commit that exceeded a limit, if it was tried recently
+     * @param oversized a commit that recently exceeded a limit, if any
      */
     FetchAttempt(
             GitSettings settings,
@@ -82,13 +84,13 @@ final class FetchAttempt implements Runnable {
             Deadline deadline,
             CommitOrder order,
             Optional<CommitFiles> previous,
-            Optional<OversizedCommit> refused) {
+            Optional<OversizedCommit> oversized) {
         this.settings = settings;
         this.http = new HttpConnections(access, deadline, settings.url());
         this.deadline = deadline;
         this.order = order;
         this.previous = previous;
-        this.refused = refused;
+        this.oversized = oversized;
         this.clone = LocalClone.of(settings);
     }
 
@@ -103,7 +105,7 @@ final class FetchAttempt implements Runnable {
         }
     }
 
-    /** The result; only valid after the thread has ended. */
+    /** Returns the result; only valid after the thread has terminated. */
     CommitFiles result() throws ExplainedException {
         if (unexpected != null) {
             throw new IllegalStateException("fetch from " + settings.url() + " failed unexpectedly", unexpected);
@@ -114,16 +116,16 @@ final class FetchAttempt implements Runnable {
         return snapshot;
     }
 
-    /** The commit that exceeded a limit; it must not be transferred again with every fetch. */
-    Optional<OversizedCommit> refused() {
-        if (refused.isPresent() && refused.get().failure() == failure) {
-            return refused;
+    /** Returns the commit that exceeded a limit, if any, so that later fetches do not transfer it again. */
+    Optional<OversizedCommit> oversized() {
+        if (oversized.isPresent() && oversized.get().failure() == failure) {
+            return oversized;
         }
-        boolean tooMuch = failure != null && failure.getCause() != null && !mayBeDamaged(failure);
-        return tooMuch && head != null ? Optional.of(OversizedCommit.now(head, failure)) : Optional.empty();
+        boolean limitExceeded = failure != null && failure.getCause() != null && !mayBeDamaged(failure);
+        return limitExceeded && head != null ? Optional.of(OversizedCommit.now(head, failure)) : Optional.empty();
     }
 
-    /** Cancels the attempt; the thread must be interrupted as well. */
+    /** Cancels the attempt. The caller must also interrupt the thread. */
     void cancel() {
         cancelled = true;
         try {
@@ -147,13 +149,13 @@ final class FetchAttempt implements Runnable {
     private CommitFiles fetch() throws ExplainedException {
         Credentials credentials = Credentials.read(settings);
         if (settings.url().isFile()) {
-            return fromDisk(credentials);
+            return readFromDisk(credentials);
         }
         try (Remote remote = new Remote(settings, credentials, http, deadline)) {
             try {
                 return fetch(remote);
             } catch (IOException | RuntimeException e) {
-                throw failed(
+                throw diagnose(
                         remote,
                         credentials,
                         http.failure().map(Exception.class::cast).orElse(e));
@@ -161,7 +163,7 @@ final class FetchAttempt implements Runnable {
         }
     }
 
-    private ExplainedException failed(Remote remote, Credentials credentials, Exception cause) {
+    private ExplainedException diagnose(Remote remote, Credentials credentials, Exception cause) {
         if (http.lastAnswer().status() == UNAUTHORIZED) {
             settings.files().obtained().ifPresent(ObtainedCredentials::refused);
         }
@@ -173,9 +175,9 @@ final class FetchAttempt implements Runnable {
                 .orElseGet(() -> new Diagnosis(settings, credentials, http.lastAnswer()).of(cause));
     }
 
-    private CommitFiles fromDisk(Credentials credentials) throws ExplainedException {
+    private CommitFiles readFromDisk(Credentials credentials) throws ExplainedException {
         try {
-            return new FileRepositoryReader(settings).read(previous, order, new Phases());
+            return new FileRepositoryReader(settings).read(previous, order, new PhaseTracker());
         } catch (IOException | RuntimeException e) {
             throw new Diagnosis(settings, credentials, HttpResponseInfo.NONE).of(e);
         }
@@ -189,14 +191,14 @@ final class FetchAttempt implements Runnable {
             if (previous.isPresent() && previous.get().commit().equals(head)) {
                 return previous.get();
             }
-            if (refused.isPresent() && refused.get().isStill(head)) {
-                throw refused.get().failure();
+            if (oversized.isPresent() && oversized.get().isStill(head)) {
+                throw oversized.get().failure();
             }
             if (clone.isEmpty()) {
                 return transfer(remote, local, true);
             }
             try {
-                return isHere(local, tip) ? read(remote, local, tip, false) : transfer(remote, local, false);
+                return isInClone(local, tip) ? read(remote, local, tip, false) : transfer(remote, local, false);
             } catch (IOException | RuntimeException e) {
                 if (cancelled || deadline.passed() || !mayBeDamaged(e)) {
                     throw e;
@@ -211,7 +213,7 @@ final class FetchAttempt implements Runnable {
         }
     }
 
-    /** A response, a commit or an object that exceeds a limit would exceed it with a new clone too. */
+    /** An exceeded limit is not a sign of damage: it would be exceeded with a new clone too. */
     private static boolean mayBeDamaged(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof LimitExceededException || cause instanceof LargeObjectException) {
@@ -221,8 +223,8 @@ final class FetchAttempt implements Runnable {
         return true;
     }
 
-    /** Whether the clone has the commit, and the object of its tag, which may have been replaced since. */
-    private boolean isHere(Repository local, Tip tip) throws IOException {
+    /** Whether the clone has both the commit and its tag object, which may have been replaced since the last fetch. */
+    private boolean isInClone(Repository local, Tip tip) throws IOException {
         Ref ref = local.exactRef(settings.reference().cloneRef());
         return ref != null
                 && tip.commit().equals(ref.getObjectId())
@@ -232,22 +234,23 @@ final class FetchAttempt implements Runnable {
     private CommitFiles transfer(Remote remote, Repository local, boolean fresh)
             throws IOException, ExplainedException {
         phase = "receiving objects";
-        return read(remote, local, remote.fetch(local, new Cancelling(), fresh), fresh);
+        return read(remote, local, remote.fetch(local, new CancellationMonitor(), fresh), fresh);
     }
 
     /**
-     * Reads the files of a commit that was transferred, if it may be accepted.
+     * Reads the files of a transferred commit, after checking that it may be accepted.
      *
-     * @param fresh whether the whole content of the clone was transferred with this commit: then the server left out a
-     *     missing file because of its size; otherwise the clone may be damaged, unless the file was missing then already
+     * @param fresh whether the clone was empty before this transfer. If so, a missing file was omitted by the server
+     *     because of its size. Otherwise a missing file means that the clone may be damaged, unless the file was
+     *     already recorded as omitted.
      */
     private CommitFiles read(Remote remote, Repository local, Tip tip, boolean fresh)
             throws IOException, ExplainedException {
         phase = "verifying the signature of commit " + tip.commit().name();
         Optional<Verified> signer = signer(local, tip);
         phase = "requesting the history of commit " + tip.commit().name();
-        List<String> notes =
-                order.require(tip, (commit, ancestor) -> remote.descent(local, new Cancelling(), commit, ancestor));
+        List<String> notes = order.require(
+                tip, (commit, ancestor) -> remote.descent(local, new CancellationMonitor(), commit, ancestor));
         phase = "reading the files of commit " + tip.commit().name();
         boolean leavesOut = fresh && LocalClone.extent(local).leavesOut();
         Set<ObjectId> known = LocalClone.leftOut(local);
@@ -269,7 +272,7 @@ final class FetchAttempt implements Runnable {
         }
     }
 
-    private final class Phases implements FileRepositoryReader.Progress {
+    private final class PhaseTracker implements FileRepositoryReader.Progress {
         @Override
         public void begins(String next) {
             phase = next;
@@ -281,7 +284,7 @@ final class FetchAttempt implements Runnable {
         }
     }
 
-    private final class Cancelling extends EmptyProgressMonitor {
+    private final class CancellationMonitor extends EmptyProgressMonitor {
         @Override
         public boolean isCancelled() {
             return cancelled || deadline.passed();

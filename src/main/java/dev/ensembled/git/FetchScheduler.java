@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Decides what the source does next, and when. Hints may come from any thread and are merged: however many arrive, one fetch
- * or one update of the store follows. A hint that arrives during a fetch leads to another fetch, since the current fetch may
- * have asked the server too early. All other methods are for the source's own thread.
+ * Schedules the fetches and store updates of a source. Hints may come from any thread and are coalesced into one fetch
+ * or one store update. A hint that arrives during a fetch triggers another fetch, because the running fetch may have
+ * queried the server too early. All other methods are called by the source's own thread.
  */
 final class FetchScheduler {
     enum Task {
@@ -21,7 +21,7 @@ final class FetchScheduler {
     }
 
     private static final long SLICE_MILLIS = 1_000;
-    /** The minimum time between two fetches, however many hints arrive, and between two updates of the store. */
+    /** The minimum time between two fetches, and between two store updates, however many hints arrive. */
     private static final Duration MINIMUM_GAP = Duration.ofSeconds(1);
 
     private static final Duration FIRST_BACKOFF = Duration.ofSeconds(2);
@@ -37,12 +37,12 @@ final class FetchScheduler {
     private Instant acceptNotBefore = Instant.MIN;
     private int fetchFailures;
     private int acceptFailures;
-    private boolean ended;
+    private boolean stopped;
 
     /**
-     * Creates a scheduler whose first fetch is due at once.
+     * Creates a scheduler whose first fetch is due immediately.
      *
-     * @param interval the time between two fetches, and the longest wait after failures unless it exceeds five minutes
+     * @param interval the time between fetches; also caps the backoff after failures, which is at most five minutes
      */
     FetchScheduler(Clock clock, Duration interval, RandomGenerator random) {
         this.clock = clock;
@@ -63,7 +63,7 @@ final class FetchScheduler {
     }
 
     synchronized void end() {
-        ended = true;
+        stopped = true;
         notifyAll();
     }
 
@@ -79,15 +79,15 @@ final class FetchScheduler {
         }
     }
 
-    /** An update of the store goes first: it is quick, and must not wait for a Git server that hangs. */
+    /** A store update takes priority: it is quick, and must not wait for a hanging Git server. */
     synchronized Optional<Task> due(Instant now) {
-        if (ended) {
+        if (stopped) {
             return Optional.of(Task.END);
         }
-        if (reached(acceptAt, acceptNotBefore, now)) {
+        if (isDue(acceptAt, acceptNotBefore, now)) {
             return Optional.of(Task.ACCEPT);
         }
-        return reached(fetchAt, fetchNotBefore, now) ? Optional.of(Task.FETCH) : Optional.empty();
+        return isDue(fetchAt, fetchNotBefore, now) ? Optional.of(Task.FETCH) : Optional.empty();
     }
 
     synchronized void fetchStarted() {
@@ -113,8 +113,8 @@ final class FetchScheduler {
         }
     }
 
-    /** A clock that was set back must not delay a task by more than the longest wait. */
-    private boolean reached(Instant at, Instant notBefore, Instant now) {
+    /** Whether a task is due. If the clock is set back, the task is delayed by no more than the longest wait. */
+    private boolean isDue(Instant at, Instant notBefore, Instant now) {
         if (at.equals(Instant.MAX)) {
             return false;
         }
@@ -122,7 +122,7 @@ final class FetchScheduler {
         return clockSetBack || !(at.isAfter(now) || notBefore.isAfter(now));
     }
 
-    /** An upper bound of every wait, jitter included. */
+    /** An upper bound for all waits, including jitter. */
     private Duration longestWait() {
         return interval.plus(interval.dividedBy(2));
     }
@@ -135,11 +135,11 @@ final class FetchScheduler {
                 : Math.max(1, now.until(next, ChronoUnit.MILLIS));
     }
 
-    private static Instant earlier(Instant one, Instant other) {
-        return one.isBefore(other) ? one : other;
+    private static Instant earlier(Instant first, Instant second) {
+        return first.isBefore(second) ? first : second;
     }
 
-    private static Instant later(Instant one, Instant other) {
-        return one.isAfter(other) ? one : other;
+    private static Instant later(Instant first, Instant second) {
+        return first.isAfter(second) ? first : second;
     }
 }

@@ -21,8 +21,8 @@ import org.eclipse.jgit.util.FS;
  * Reads one reference of one repository.
  *
  * <p>Each fetch runs in its own daemon thread and is abandoned at its deadline, whatever the server does: the thread is
- * interrupted, which ends waiting for the network in all transports. If the thread hangs nevertheless, for example in a file
- * system that is gone, there is no further attempt until it ends, and callers get an exception that says so.
+ * interrupted, which aborts network waits in all transports. If the thread still hangs, for example on an unresponsive
+ * file system, later fetches fail with an exception until it terminates.
  *
  * <p>Only one thread at a time may fetch.
  */
@@ -30,7 +30,7 @@ public final class GitRepository {
     private static final Duration CANCEL_TIMEOUT = Duration.ofSeconds(2);
     private static final long HEARTBEAT_MILLIS = 1_000;
 
-    /** Directories are read into memory; no object that is read is larger. */
+    /** Trees are read into memory, and are the largest objects that are read. */
     private static final int LARGEST_IN_MEMORY = 16 * 1024 * 1024;
 
     static {
@@ -46,23 +46,23 @@ public final class GitRepository {
     private final CommitOrder order;
     private Thread stuck;
     private CommitFiles previous;
-    private Optional<OversizedCommit> refused = Optional.empty();
+    private Optional<OversizedCommit> oversized = Optional.empty();
 
-    /** A repository of which any commit may be read, whatever was read before. */
+    /** Creates a repository that reads any commit, regardless of the previous one. */
     public GitRepository(GitSettings settings) {
         this(settings, AcceptedCommits.none());
     }
 
     /**
-     * A repository whose history does not go backwards, unless the settings allow it.
+     * Creates a repository that rejects rewritten history, unless the settings allow it.
      *
-     * @param accepted the record of the last accepted commit
+     * @param accepted stores the last accepted commit
      */
     public GitRepository(GitSettings settings, AcceptedCommits accepted) {
         this(settings, accepted, settings.httpClients());
     }
 
-    /** A repository that shares its HTTP client with others of the same server. */
+    /** Creates a repository that shares its HTTP client with other repositories on the same server. */
     GitRepository(GitSettings settings, AcceptedCommits accepted, HttpClients clients) {
         this.settings = settings;
         this.order = new CommitOrder(settings, accepted);
@@ -70,18 +70,19 @@ public final class GitRepository {
     }
 
     /**
-     * Fetches the newest commit of the reference. If it is the same as in the last fetch, the same snapshot is returned, after
-     * one request to the server.
+     * Fetches the newest commit of the reference. If the commit is unchanged, returns the previous snapshot after a
+     * single request to the server.
      *
      * @param heartbeat called about every second while waiting
-     * @throws ExplainedException if the commit could not be read within the configured timeout, plus two seconds at most
+     * @throws ExplainedException if the commit could not be read within the configured timeout, plus two seconds at
+     *     most
      * @throws InterruptedException if the calling thread was interrupted; the fetch is abandoned
      */
     public CommitFiles fetch(Runnable heartbeat) throws ExplainedException, InterruptedException {
-        refuseIfStuck();
+        failIfStuck();
         Deadline deadline = Deadline.in(settings.timeout());
-        FetchAttempt attempt =
-                new FetchAttempt(settings, clients.current(), deadline, order, Optional.ofNullable(previous), refused);
+        FetchAttempt attempt = new FetchAttempt(
+                settings, clients.current(), deadline, order, Optional.ofNullable(previous), oversized);
         Thread thread = new Thread(attempt, "git-fetch");
         thread.setDaemon(true);
         thread.start();
@@ -98,27 +99,27 @@ public final class GitRepository {
             throw attempt.timedOut();
         }
         stuck = null;
-        refused = attempt.refused();
+        oversized = attempt.oversized();
         previous = attempt.result();
         return previous;
     }
 
     /**
-     * Puts the commit of the last snapshot on record; must be called before anything is changed by it.
+     * Records the last fetched commit as accepted. Must be called before the commit changes anything.
      *
-     * @throws ExplainedException if it is not certain that it is on record; then it must not be accepted
+     * @throws ExplainedException if the write may have failed; the commit must then not be applied
      */
     public void accept() throws ExplainedException {
         try {
             order.accept();
         } catch (ExplainedException e) {
-            // The record may be that of another daemon: the next fetch compares the commit with it.
+            // A different daemon may have written the record, so the next fetch must check the commit against it.
             previous = null;
             throw e;
         }
     }
 
-    /** Must be called when the text of the last snapshot has been parsed; frees its memory. */
+    /** Frees the file contents of the last snapshot. Must be called once they have been parsed. */
     public void releaseText() {
         if (previous != null) {
             previous = previous.withoutText();
@@ -130,14 +131,14 @@ public final class GitRepository {
         previous = null;
     }
 
-    /** Opens the repository from which the last fetch read the commit: the local clone, or that of a {@code file:} URL. */
+    /** Opens the repository that the last fetch read: the local clone, or the target of a {@code file:} URL. */
     Repository open() throws IOException, ExplainedException {
         return settings.url().isFile()
                 ? new FileRepositoryReader(settings).open()
                 : LocalClone.of(settings).existing();
     }
 
-    private void refuseIfStuck() throws ExplainedException {
+    private void failIfStuck() throws ExplainedException {
         if (stuck != null && stuck.isAlive()) {
             throw new ExplainedException(
                     "A cancelled fetch from " + settings.url() + " has not ended yet",
@@ -155,7 +156,7 @@ public final class GitRepository {
         heartbeat.run();
     }
 
-    /** Cancels a fetch. It usually ends at once, and then writes to the clone no longer. */
+    /** Cancels a fetch. The thread usually terminates immediately, and so stops writing to the clone. */
     private void abandon(FetchAttempt attempt, Thread thread) throws InterruptedException {
         attempt.cancel();
         thread.interrupt();

@@ -20,16 +20,17 @@ import java.util.function.BooleanSupplier;
 import org.jboss.logging.Logger;
 
 /**
- * Follows the reference in its own thread:
+ * Follows a Git reference in its own thread:
  *
  * <ol>
- *   <li>fetch, every interval and on a hint;
- *   <li>parse the files of a new commit, and put it on record as accepted, if its history allows that;
- *   <li>decide what it changes, and update the store; also after another client changed the store, see {@link #resync()}.
+ *   <li>fetch, at each interval and when triggered;
+ *   <li>parse the files of a new commit, and record it as accepted if its history allows that;
+ *   <li>work out what the commit changes, and update the store. This step is repeated when another client modifies the
+ *       store; see {@link #resync()}.
  * </ol>
  *
- * <p>Every failure is reported in {@link #state()} and tried again; the specs that were accepted before stay as they are.
- * All public methods may be called by any thread.
+ * <p>Failures are reported in {@link #state()} and retried, and leave the accepted specs unchanged. All public methods
+ * are thread-safe.
  */
 public final class GitSource implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(GitSource.class);
@@ -46,20 +47,20 @@ public final class GitSource implements AutoCloseable {
     private volatile GitState state;
     private volatile Fetches fetches = new Fetches(0, 0, Duration.ZERO);
     private volatile Instant lastHeartbeat;
-    private Optional<CommitContent> reading = Optional.empty();
+    private Optional<CommitContent> lastRead = Optional.empty();
 
     /**
-     * The fetches since the process started.
+     * Fetch statistics since the process started.
      *
-     * @param took what all of them together took, without the update of the store
+     * @param took the total duration of the fetches, excluding store updates
      */
     public record Fetches(long successful, long failed, Duration took) {
-        private Fetches and(boolean success, Duration another) {
-            return new Fetches(successful + (success ? 1 : 0), failed + (success ? 0 : 1), took.plus(another));
+        private Fetches plus(boolean success, Duration duration) {
+            return new Fetches(successful + (success ? 1 : 0), failed + (success ? 0 : 1), took.plus(duration));
         }
     }
 
-    /** Parses the files of one commit one by one; ends early when {@code shouldContinue} returns false. */
+    /** Parses the files of a commit, and stops early when {@code shouldContinue} returns false. */
     public interface Parser {
         CommitReader.Result read(List<SourceFile> files, BooleanSupplier shouldContinue);
     }
@@ -67,8 +68,8 @@ public final class GitSource implements AutoCloseable {
     /**
      * Creates a source that does nothing until it is started.
      *
-     * @param scope its identity, and what it shares with the other sources of the daemon
-     * @param accepted the record of the last accepted commit
+     * @param scope the source's identity, and the state it shares with the daemon's other sources
+     * @param accepted stores the last accepted commit
      * @param parser parses the files of one commit; called by the source's thread
      */
     public GitSource(
@@ -92,28 +93,28 @@ public final class GitSource implements AutoCloseable {
         scope.definitions().listen(name(), this::resync);
     }
 
-    /** Starts to follow the reference; must be called once. */
+    /** Starts following the reference; must be called once. */
     public void start() {
         heartbeat();
         thread.start();
     }
 
-    /** Whether the source was started; before, it sends no heartbeats. */
+    /** Whether the source has been started. It sends no heartbeats until then. */
     public boolean hasStarted() {
         return thread.getState() != Thread.State.NEW;
     }
 
-    /** The name of the source in its installation. */
+    /** The name of this source within the installation. */
     public String name() {
         return scope.origin().name();
     }
 
-    /** A hint that there may be a new commit: fetches soon, and at most once per second, however many hints arrive. */
+    /** Triggers a fetch, because there may be a new commit. Triggers are coalesced to one fetch per second. */
     public void fetchNow() {
         scheduler.hintFetch();
     }
 
-    /** A hint that another client changed the store: compares it with the last good commit, without a fetch. */
+    /** Compares the store with the last good commit, without fetching. Called when another client changed the store. */
     public void resync() {
         scheduler.hintAccept();
     }
@@ -132,14 +133,14 @@ public final class GitSource implements AutoCloseable {
     }
 
     /**
-     * When the thread last showed that it is not stuck. It does so about every second, also while it waits for a fetch, but
-     * not while it waits for the store.
+     * The time of the thread's last heartbeat. Heartbeats come about every second, even while the thread waits for a
+     * fetch, but not while it waits for the store.
      */
     public Instant lastHeartbeat() {
         return lastHeartbeat;
     }
 
-    /** Ends the thread; waits for at most five seconds. A fetch in progress is abandoned. */
+    /** Stops the thread, and waits up to five seconds for it. A fetch in progress is abandoned. */
     @Override
     public void close() {
         scheduler.end();
@@ -174,16 +175,16 @@ public final class GitSource implements AutoCloseable {
     }
 
     private void fetch() throws InterruptedException {
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         scheduler.fetchStarted();
         state = state.attempted(clock.instant());
         boolean successful = false;
         try {
-            CommitContent newest = newestCommit.read(reading, this::heartbeat);
+            CommitContent newest = newestCommit.read(lastRead, this::heartbeat);
             state = state.succeeded(newest, clock.instant());
             successful = true;
-            if (!reading.equals(Optional.of(newest))) {
-                reading = Optional.of(newest);
+            if (!lastRead.equals(Optional.of(newest))) {
+                lastRead = Optional.of(newest);
                 scheduler.hintAccept();
             }
         } catch (ExplainedException e) {
@@ -194,49 +195,50 @@ public final class GitSource implements AutoCloseable {
                     "This is a bug in ensembled; please report it.",
                     e);
         } finally {
-            fetches = fetches.and(successful, Duration.ofNanos(System.nanoTime() - began));
+            fetches = fetches.plus(successful, Duration.ofNanos(System.nanoTime() - startNanos));
             scheduler.fetchEnded(successful);
         }
     }
 
-    /** Repeated failures with the same message are logged as a warning once. */
+    /** Repeated failures with the same message are logged as a warning only once. */
     private void failed(String what, String toDo, Throwable cause) {
-        boolean known =
-                state.fetchFailure().filter(one -> one.what().equals(what)).isPresent();
+        boolean repeated = state.fetchFailure()
+                .filter(previous -> previous.what().equals(what))
+                .isPresent();
         LogEntry.of("git fetch failed")
                 .with(LogKey.URL, settings.url())
                 .with(LogKey.WHAT, what)
                 .with(LogKey.TODO, toDo)
                 .log(
                         LOG,
-                        known ? Logger.Level.DEBUG : Logger.Level.WARN,
+                        repeated ? Logger.Level.DEBUG : Logger.Level.WARN,
                         cause instanceof ExplainedException ? null : cause);
         state = state.failed(what, toDo, clock.instant());
     }
 
     private void accept() {
         scheduler.acceptStarted();
-        boolean successful = reading.isEmpty();
+        boolean successful = lastRead.isEmpty();
         try {
-            successful =
-                    successful || scope.definitions().exclusively(this::heartbeat, () -> accept(reading.orElseThrow()));
+            successful = successful
+                    || scope.definitions().exclusively(this::heartbeat, () -> accept(lastRead.orElseThrow()));
         } catch (RetryLaterException e) {
-            notCompared(String.valueOf(e.getMessage()), null);
+            reportComparisonFailure(String.valueOf(e.getMessage()), null);
         } catch (RuntimeException | Error e) {
-            notCompared(e.toString(), e);
+            reportComparisonFailure(e.toString(), e);
         } finally {
             scheduler.acceptEnded(successful);
         }
     }
 
-    /** A repeated failure is logged as a warning once. */
-    private void notCompared(String reason, Throwable bug) {
+    /** A repeated failure is logged as a warning only once. */
+    private void reportComparisonFailure(String reason, Throwable bug) {
         Optional<GitState.Failure> failure = storeFailure("Comparing the commit with the store failed: " + reason);
-        boolean known = state.storeFailure().map(GitState.Failure::what).equals(failure.map(GitState.Failure::what));
+        boolean repeated = state.storeFailure().map(GitState.Failure::what).equals(failure.map(GitState.Failure::what));
         LogEntry.of("comparing the git commit with the store failed")
                 .with(LogKey.URL, settings.url())
                 .with(LogKey.REASON, reason)
-                .log(LOG, known ? Logger.Level.DEBUG : Logger.Level.WARN, bug);
+                .log(LOG, repeated ? Logger.Level.DEBUG : Logger.Level.WARN, bug);
         state = state.stored(state.ensembles(), List.of(), state.violations(), failure);
     }
 
@@ -247,7 +249,7 @@ public final class GitSource implements AutoCloseable {
         MovedEnsembles moved = new MovedEnsembles(repository, scope, this::heartbeat);
         StoreUpdate update = StoreUpdate.to(commit, store, state.ensembles(), scope, moved, search, this::heartbeat);
         CommitContent compared = commit.with(update.violations());
-        reading = Optional.of(compared);
+        lastRead = Optional.of(compared);
         if (search.commitMissing()) {
             repository.verifyCloneNext();
             scheduler.hintFetch();
@@ -263,7 +265,7 @@ public final class GitSource implements AutoCloseable {
     private Optional<GitState.Failure> storeFailure(String what) {
         return Optional.of(new GitState.Failure(
                 what,
-                "Correct what the message names, if it is not the connection to the store (on Kubernetes, the API server). The update is retried"
+                "Fix the reported problem, unless it is the connection to the store (on Kubernetes, the API server). The update is retried"
                         + " automatically.",
                 clock.instant()));
     }

@@ -16,23 +16,23 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The state of the Git source, for health, status and pages. Contains no secret.
+ * The state of a Git source, for health checks, status and the web UI. Contains no secrets.
  *
- * @param url cannot contain a secret
- * @param reference what is followed
+ * @param url the repository URL, which cannot contain a secret
+ * @param reference the reference that is followed
  * @param path the directory that is read; empty for the whole repository
- * @param commit the commit that was read last; empty until a fetch has succeeded
- * @param storedCommit the id of the last commit that the store has taken completely
- * @param lastSuccess when a fetch last succeeded, whether or not it brought a new commit
- * @param lastAttempt when the last fetch was started
- * @param failuresInARow the number of fetches that have failed in a row; 0 if the last fetch succeeded
- * @param fetchFailure why the last fetch failed; the last good commit stays in force meanwhile
- * @param storeFailure why the store could not take all of the commit; tried again
- * @param violations all violations in the files of that commit
- * @param notes what was not read on purpose, and how the commit was chosen
- * @param files the files of that commit
+ * @param commit the last commit read; empty until a fetch has succeeded
+ * @param storedCommit the id of the last commit that was completely stored
+ * @param lastSuccess when a fetch last succeeded, whether or not it found a new commit
+ * @param lastAttempt when the last fetch started
+ * @param failuresInARow the number of consecutive failed fetches; 0 if the last fetch succeeded
+ * @param fetchFailure why the last fetch failed; the last good commit stays in effect
+ * @param storeFailure why the commit could not be completely stored; the update is retried
+ * @param violations all validation errors in the commit's files
+ * @param notes what was skipped on purpose, and how the commit was chosen
+ * @param files the commit's files
  * @param ensembles the ensembles of this source
- * @param gone the ensembles that were orphaned or removed since this commit was read, each with what happened to it
+ * @param gone a line for each ensemble that was orphaned or removed since this commit was read
  */
 public record GitState(
         String url,
@@ -59,10 +59,10 @@ public record GitState(
     }
 
     /**
-     * A commit, as it is shown to people.
+     * The commit details shown to users.
      *
      * @param message the first line of the commit message
-     * @param signer who signed the commit, with the fingerprint of the key; empty if no signature was required
+     * @param signer the signer and the key's fingerprint; empty if no signature was required
      */
     public record Commit(String id, Instant time, String message, Optional<String> signer) {
         public Commit {
@@ -76,11 +76,11 @@ public record GitState(
     }
 
     /**
-     * A failure that is tried again.
+     * A failure that is being retried.
      *
      * @param what what happened
-     * @param toDo what a person can do about it
-     * @param since when the first of the failures in a row was seen
+     * @param toDo what the user can do about it
+     * @param since when the first of the consecutive failures occurred
      */
     public record Failure(String what, String toDo, Instant since) {
         public Failure {
@@ -92,8 +92,8 @@ public record GitState(
     /**
      * A file of the commit.
      *
-     * @param ensembles the valid ensembles that it defines
-     * @param violations the number of its violations
+     * @param ensembles the valid ensembles defined in the file
+     * @param violations the number of validation errors
      */
     public record File(String path, List<EnsembleId> ensembles, int violations) {
         public File {
@@ -105,20 +105,21 @@ public record GitState(
      * An ensemble of this source.
      *
      * @param source the source status in the store
-     * @param storeFailure why the store could not take the last change of the ensemble
+     * @param storeFailure why the ensemble's last change could not be stored
      */
     public record Ensemble(EnsembleId id, SourceStatus source, Optional<String> storeFailure) {}
 
-    /** The ensembles that do not follow their file now: orphaned, held, or not taken by the store; a line each, with why. */
+    /** Returns a line with the reason for each ensemble that is orphaned, held or could not be stored. */
     public List<String> unsyncedEnsembles() {
         return ensembles.stream()
-                .filter(one -> one.storeFailure().isPresent()
-                        || (one.source().state() != null
-                                && !one.source().state().equals(SourceState.Synced.name())))
-                .map(one -> one.id() + " (" + one.source().path() + ") is "
-                        + Objects.requireNonNullElse(one.source().state(), "not stored") + ": "
-                        + one.storeFailure()
-                                .orElse(Objects.requireNonNullElse(one.source().message(), "no reason recorded")))
+                .filter(ensemble -> ensemble.storeFailure().isPresent()
+                        || (ensemble.source().state() != null
+                                && !ensemble.source().state().equals(SourceState.Synced.name())))
+                .map(ensemble -> ensemble.id() + " (" + ensemble.source().path() + ") is "
+                        + Objects.requireNonNullElse(ensemble.source().state(), "not stored") + ": "
+                        + ensemble.storeFailure()
+                                .orElse(Objects.requireNonNullElse(
+                                        ensemble.source().message(), "no reason recorded")))
                 .map(SafeText::of)
                 .toList();
     }
@@ -182,36 +183,36 @@ public record GitState(
                 gone);
     }
 
-    GitState succeeded(CommitContent reading, Instant now) {
+    GitState succeeded(CommitContent content, Instant now) {
         boolean same =
-                commit.map(Commit::id).equals(Optional.of(reading.commit().id()));
+                commit.map(Commit::id).equals(Optional.of(content.commit().id()));
         return new GitState(
                 url,
                 reference,
                 path,
-                Optional.of(reading.commit()),
+                Optional.of(content.commit()),
                 storedCommit,
                 Optional.of(now),
                 lastAttempt,
                 0,
                 Optional.empty(),
                 storeFailure,
-                reading.violations(),
-                reading.notes(),
-                reading.files(),
+                content.violations(),
+                content.notes(),
+                content.files(),
                 ensembles,
                 same ? gone : List.of());
     }
 
     /**
-     * The state after an attempt to update the store to the commit.
+     * Returns the state after an attempt to store the commit.
      *
-     * @param nowGone the ensembles that it orphaned or removed
-     * @param nowViolations all violations of the commit, including conflicts with what is stored
-     * @param failure empty if the store took all changes
+     * @param newlyGone the ensembles that the attempt orphaned or removed
+     * @param allViolations all violations of the commit, including conflicts with the store
+     * @param failure empty if all changes were stored
      */
     GitState stored(
-            List<Ensemble> now, List<String> nowGone, List<Violation> nowViolations, Optional<Failure> failure) {
+            List<Ensemble> now, List<String> newlyGone, List<Violation> allViolations, Optional<Failure> failure) {
         return new GitState(
                 url,
                 reference,
@@ -222,12 +223,14 @@ public record GitState(
                 lastAttempt,
                 failuresInARow,
                 fetchFailure,
-                failure.map(one -> new Failure(
-                        one.what(), one.toDo(), storeFailure.map(Failure::since).orElse(one.since()))),
-                nowViolations,
+                failure.map(latest -> new Failure(
+                        latest.what(),
+                        latest.toDo(),
+                        storeFailure.map(Failure::since).orElse(latest.since()))),
+                allViolations,
                 notes,
                 files,
                 now,
-                Stream.concat(gone.stream(), nowGone.stream()).distinct().toList());
+                Stream.concat(gone.stream(), newlyGone.stream()).distinct().toList());
     }
 }

@@ -6,19 +6,19 @@ import org.eclipse.jgit.util.FS;
 import org.eclipse.jgit.util.SystemReader;
 
 /**
- * Prevents JGit from reading the configuration of the machine and of the user: an {@code insteadOf}, a proxy or a disabled
- * certificate check there must not change what the daemon fetches. JGit has one reader per process.
+ * Prevents JGit from reading the system and user Git configuration, where an {@code insteadOf}, a proxy or a disabled
+ * certificate check could change what the daemon fetches. JGit has one reader per process.
  */
 final class IsolatedSystemReader extends SystemReader.Delegate {
-    private static final IsolatedSystemReader ONLY = new IsolatedSystemReader(SystemReader.getInstance());
+    private static final IsolatedSystemReader INSTANCE = new IsolatedSystemReader(SystemReader.getInstance());
 
     private IsolatedSystemReader(SystemReader delegate) {
         super(delegate);
     }
 
     static void install() {
-        if (SystemReader.getInstance() != ONLY) {
-            SystemReader.setInstance(ONLY);
+        if (SystemReader.getInstance() != INSTANCE) {
+            SystemReader.setInstance(INSTANCE);
         }
     }
 
@@ -50,12 +50,12 @@ final class IsolatedSystemReader extends SystemReader.Delegate {
 
         @Override
         public void load() {
-            // there is no file
+            // There is no file.
         }
 
         @Override
         public void save() {
-            // there is no file: what JGit measures of the file system is measured again after a restart
+            // There is no file, so JGit repeats its file system measurements after a restart.
         }
 
         @Override

@@ -28,9 +28,9 @@ import org.eclipse.jgit.treewalk.TreeWalk;
 import org.jboss.logging.Logger;
 
 /**
- * Searches all files of a commit below the configured directory for leftovers, whatever their names, hidden files included.
- * Reads the local clone, one file at a time; a file that cannot be searched counts as a leftover. Used once, by the thread
- * that fetches.
+ * Searches a commit for leftovers of ensembles that are about to be removed. Checks every file below the configured
+ * directory, whatever its name, including hidden files. Reads the local clone one file at a time; a file that cannot be
+ * searched counts as a leftover. An instance is used once, by the source's thread.
  */
 final class LeftoverSearch implements Leftovers {
     private static final Logger LOG = Logger.getLogger(LeftoverSearch.class);
@@ -44,9 +44,9 @@ final class LeftoverSearch implements Leftovers {
     private boolean commitMissing;
 
     /**
-     * Creates a search that has not started.
+     * Creates a search without starting it.
      *
-     * @param heartbeat called at intervals, since the search of a large repository takes long
+     * @param heartbeat called periodically, because searching a large repository takes a long time
      */
     LeftoverSearch(GitSettings settings, GitRepository repository, String commit, Runnable heartbeat) {
         this.settings = settings;
@@ -61,12 +61,12 @@ final class LeftoverSearch implements Leftovers {
     }
 
     @Override
-    public Map<EnsembleId, Violation> find(Collection<Leftover> gone) {
+    public Map<EnsembleId, Violation> find(Collection<Leftover> leftovers) {
         try (Repository local = repository.open();
                 RevWalk commits = new RevWalk(local);
                 TreeWalk files = new TreeWalk(commits.getObjectReader())) {
             files.addTree(commits.parseCommit(ObjectId.fromString(commit)).getTree());
-            return new Walk(files, gone).run();
+            return new Walk(files, leftovers).run();
         } catch (IOException | ExplainedException | RuntimeException e) {
             LogEntry.of("git search for leftovers failed")
                     .with(LogKey.COMMIT, commit)
@@ -74,29 +74,30 @@ final class LeftoverSearch implements Leftovers {
                     .info(LOG);
             commitMissing = true;
             return all(
-                    gone,
+                    leftovers,
                     "the commit cannot be searched for leftovers, because the clone of the repository in "
                             + settings.cacheDirectory() + " is damaged; it is fetched again");
         }
     }
 
-    private Map<EnsembleId, Violation> all(Collection<Leftover> gone, String why) {
+    private Map<EnsembleId, Violation> all(Collection<Leftover> leftovers, String reason) {
         String file = settings.path().isEmpty() ? "." : settings.path();
         Map<EnsembleId, Violation> all = new TreeMap<>();
-        gone.forEach(one -> all.put(one.id(), new Violation(file, 1, 1, "", one.id() + " is not removed: " + why)));
+        leftovers.forEach(leftover ->
+                all.put(leftover.id(), new Violation(file, 1, 1, "", leftover.id() + " is not removed: " + reason)));
         return all;
     }
 
     private final class Walk {
         private final TreeWalk files;
-        private final Collection<Leftover> gone;
+        private final Collection<Leftover> leftovers;
         private final Map<EnsembleId, Violation> found = new TreeMap<>();
         private long bytes;
         private int count;
 
-        Walk(TreeWalk files, Collection<Leftover> gone) {
+        Walk(TreeWalk files, Collection<Leftover> leftovers) {
             this.files = files;
-            this.gone = gone;
+            this.leftovers = leftovers;
         }
 
         Map<EnsembleId, Violation> run() throws IOException {
@@ -110,12 +111,12 @@ final class LeftoverSearch implements Leftovers {
                         files.enterSubtree();
                     }
                 } else if (isBelow(path)) {
-                    add(one -> hidden(one, path));
+                    add(leftover -> hidden(leftover, path));
                     search(path);
                 }
                 if (bytes > MAX_BYTES) {
                     return all(
-                            gone,
+                            leftovers,
                             "there are more than " + MAX_BYTES / (1024 * 1024)
                                     + " MiB of files to search for leftovers;"
                                     + " set the path to a directory that contains only specs");
@@ -133,20 +134,23 @@ final class LeftoverSearch implements Leftovers {
             return settings.path().isEmpty() || path.startsWith(settings.path() + "/");
         }
 
-        /** Finds an entry that is not a directory, at a path where a parent directory of the file was. */
-        private Optional<Violation> hidden(Leftover one, String path) {
-            return one.path().startsWith(path + "/") ? Optional.of(one.hiddenBy(path)) : Optional.empty();
+        /** Returns a violation if the non-directory entry at {@code path} replaced a parent directory of the file. */
+        private Optional<Violation> hidden(Leftover leftover, String path) {
+            return leftover.path().startsWith(path + "/") ? Optional.of(leftover.hiddenBy(path)) : Optional.empty();
         }
 
         private void search(String path) throws IOException {
             boolean file = (files.getFileMode(0).getBits() & FileMode.TYPE_MASK) == FileMode.TYPE_FILE;
             Optional<byte[]> content = file ? content() : Optional.empty();
             Optional<SearchedFile> searched = content.map(read -> SearchedFile.of(path, read));
-            add(one -> searched.map(one::in).orElseGet(() -> one.unseen(path)));
+            add(leftover -> searched.map(leftover::in).orElseGet(() -> leftover.unseen(path)));
             bytes += content.map(read -> read.length).orElse(0);
         }
 
-        /** The content of a file; empty if the file is larger than a spec may be, or was not fetched for that reason. */
+        /**
+         * Returns the current file's content; empty if it exceeds the size limit for specs, or was not fetched because
+         * of its size.
+         */
         private Optional<byte[]> content() throws IOException {
             try {
                 ObjectReader objects = files.getObjectReader();
@@ -160,9 +164,9 @@ final class LeftoverSearch implements Leftovers {
         }
 
         private void add(Function<Leftover, Optional<Violation>> finder) {
-            for (Leftover one : gone) {
-                if (!found.containsKey(one.id())) {
-                    finder.apply(one).ifPresent(violation -> found.put(one.id(), violation));
+            for (Leftover leftover : leftovers) {
+                if (!found.containsKey(leftover.id())) {
+                    finder.apply(leftover).ifPresent(violation -> found.put(leftover.id(), violation));
                 }
             }
         }

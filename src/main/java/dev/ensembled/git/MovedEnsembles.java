@@ -33,9 +33,9 @@ import org.eclipse.jgit.treewalk.TreeWalk;
 import org.jboss.logging.Logger;
 
 /**
- * Finds the ensembles that a commit has moved to the directory of another source of the same repository. That source may read the
- * commit later, or much later if it follows tags, so its directory is read here, from the same commit. Nothing is accepted from
- * it: what is found only prevents a deletion.
+ * Finds the ensembles that a commit moved to the directory of another source in the same repository. The other source
+ * may read the commit later, or much later if it follows tags, so this class reads its directory from the same commit.
+ * The result only prevents deletions; no spec is accepted from that directory.
  *
  * @param heartbeat called before each file
  */
@@ -69,15 +69,16 @@ record MovedEnsembles(GitRepository repository, SourceScope scope, Runnable hear
         return new SourceContext(known.namespaces(), definitions, read);
     }
 
-    /** The ensembles of this source that the commit does not define, and whose removal would delete them. */
+    /** Returns this source's ensembles that the commit no longer defines and whose deletion policy is Delete. */
     private List<Leftover> deletable(CommitContent commit, List<StoredEnsemble> stored) {
         Set<EnsembleId> defined =
                 commit.parsed().ensembles().stream().map(Found::id).collect(Collectors.toSet());
         return stored.stream()
-                .filter(one -> one.spec().deletionPolicy() == DeletionPolicy.Delete && !defined.contains(one.id()))
-                .flatMap(one -> one.source().stream()
+                .filter(ensemble ->
+                        ensemble.spec().deletionPolicy() == DeletionPolicy.Delete && !defined.contains(ensemble.id()))
+                .flatMap(ensemble -> ensemble.source().stream()
                         .filter(source -> !scope.origin().isOfAnother(source))
-                        .map(source -> new Leftover(one.id(), source.path())))
+                        .map(source -> new Leftover(ensemble.id(), source.path())))
                 .toList();
     }
 
@@ -92,17 +93,20 @@ record MovedEnsembles(GitRepository repository, SourceScope scope, Runnable hear
                     }
                 }
             }
-            // The fetch may have left out large files, which are no specs.
+            // The fetch may have omitted large files, which cannot be specs.
             return new TreeReader(commits.getObjectReader(), commit, path, file -> true)
                     .read(Optional.empty())
                     .files();
         }
     }
 
-    /** A file that was moved and broken in one commit counts if its text may be about the ensemble. */
+    /**
+     * Returns the ensembles that moved to this file. A file that was moved and broken in the same commit counts if its
+     * text appears to mention the ensemble.
+     */
     private static List<EnsembleId> moved(List<Leftover> gone, SourceFile file, Neighbor neighbor) {
         List<Leftover> named = gone.stream()
-                .filter(one -> file.text().contains(one.id().name()))
+                .filter(ensemble -> file.text().contains(ensemble.id().name()))
                 .toList();
         if (named.isEmpty()) {
             return List.of();
@@ -112,15 +116,15 @@ record MovedEnsembles(GitRepository repository, SourceScope scope, Runnable hear
                 parsed.invalid().isEmpty() && !parsed.invalidPaths().isEmpty();
         SearchedFile text = SearchedFile.of(file.path(), file.text().getBytes(StandardCharsets.UTF_8));
         return named.stream()
-                .filter(one ->
-                        parsed.ensembles().stream().anyMatch(found -> found.id().equals(one.id()))
-                                || parsed.invalid().contains(one.id())
-                                || (unidentified && one.in(text).isPresent()))
+                .filter(ensemble ->
+                        parsed.ensembles().stream().anyMatch(found -> found.id().equals(ensemble.id()))
+                                || parsed.invalid().contains(ensemble.id())
+                                || (unidentified && ensemble.in(text).isPresent()))
                 .map(Leftover::id)
                 .toList();
     }
 
-    /** It does not compete for the ensemble: the other source has not checked the commit yet. */
+    /** Marked invalid so that it does not compete for the ensemble: the other source has not checked the commit yet. */
     private Definition definition(Neighbor neighbor, SourceFile file) {
         return new Definition(neighbor.name(), scope.origin().others().get(neighbor.name()), file.path(), false);
     }

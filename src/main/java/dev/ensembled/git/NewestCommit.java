@@ -11,13 +11,13 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jboss.logging.Logger;
 
-/** Fetches the newest commit of a source, parses its files, and puts it on record as accepted, if its history allows that. */
+/** Fetches and parses the newest commit of a source, and records it as accepted if its history allows that. */
 final class NewestCommit {
     private static final Logger LOG = Logger.getLogger(NewestCommit.class);
 
     /**
-     * For the files of one commit; well below the time after which the thread of the source counts as stuck. The next attempt
-     * continues where this attempt ended.
+     * The time limit for parsing one commit, well below the time after which the source's thread counts as stuck. The
+     * next attempt resumes where this one stopped.
      */
     private static final Duration PARSE_TIMEOUT = Duration.ofSeconds(60);
 
@@ -38,9 +38,10 @@ final class NewestCommit {
     CommitContent read(Optional<CommitContent> last, Runnable heartbeat)
             throws ExplainedException, InterruptedException {
         CommitFiles snapshot = repository.fetch(heartbeat);
-        Optional<CommitContent> known = last.filter(one -> one.commit().id().equals(snapshot.commit()));
-        if (known.isPresent()) {
-            return known.get();
+        Optional<CommitContent> unchanged =
+                last.filter(content -> content.commit().id().equals(snapshot.commit()));
+        if (unchanged.isPresent()) {
+            return unchanged.get();
         }
         ParsedCommit parsed = parse(snapshot, heartbeat);
         repository.accept();

@@ -21,7 +21,7 @@ import org.eclipse.jgit.revwalk.RevWalk;
 import org.eclipse.jgit.storage.file.FileRepositoryBuilder;
 import org.eclipse.jgit.util.FileUtils;
 
-/** Creates a bare repository with one commit from the files of a directory, so that there is a repository to push to. */
+/** Creates a bare repository with a single commit from the files of a directory, for the user to push to. */
 public final class SampleRepository {
     private static final String BRANCH = "refs/heads/main";
     private static final String MESSAGE = "Add the sample configuration\n";
@@ -40,12 +40,12 @@ public final class SampleRepository {
         if (!Files.isDirectory(sample)) {
             throw new IOException("sample repository " + sample + " not found");
         }
-        // Complete, or not there: without its first commit, it would be taken for one that somebody has emptied.
-        Path making = bare.resolveSibling(bare.getFileName() + ".new");
-        FileUtils.delete(making.toFile(), FileUtils.RECURSIVE | FileUtils.SKIP_MISSING);
-        commitTo(making, sample);
+        // Create it atomically: without its first commit, the repository would look as if someone had emptied it.
+        Path temporary = bare.resolveSibling(bare.getFileName() + ".new");
+        FileUtils.delete(temporary.toFile(), FileUtils.RECURSIVE | FileUtils.SKIP_MISSING);
+        commitTo(temporary, sample);
         Files.deleteIfExists(bare);
-        Files.move(making, bare);
+        Files.move(temporary, bare);
     }
 
     private static void commitTo(Path bare, Path sample) throws IOException {
@@ -66,7 +66,7 @@ public final class SampleRepository {
         }
     }
 
-    /** Whether a repository has one commit only, as after its creation. */
+    /** Whether the repository still has only its initial commit. */
     public static boolean isUntouched(Path bare) {
         try (Repository repository =
                         new FileRepositoryBuilder().setGitDir(bare.toFile()).build();

@@ -14,31 +14,31 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 
 /**
- * The ensembles that the files of each source of a daemon name, as of the commit that the source read last. Each source
- * publishes its own before it reads those of the others, so that of two sources that define the same ensemble at least one
- * sees the other. Thread-safe; in memory.
+ * The ensembles that each of the daemon's sources defines, as of the last commit it read. A source publishes its own
+ * definitions before reading the others', so if two sources define the same ensemble, at least one sees the conflict.
+ * Thread-safe, and kept in memory.
  */
 public final class SharedDefinitions {
     private static final long SLICE_MILLIS = 1000;
 
     private final Map<String, Map<EnsembleId, Definition>> bySource = new TreeMap<>();
     private final Map<String, Runnable> listeners = new HashMap<>();
-    private final ReentrantLock store = new ReentrantLock(true);
+    private final ReentrantLock storeLock = new ReentrantLock(true);
 
-    /** Registers what is called, on any thread, when the definitions of another source have changed. */
+    /** Registers a callback that runs, on any thread, when the definitions of another source change. */
     synchronized void listen(String source, Runnable changed) {
         listeners.put(source, changed);
     }
 
-    /** Replaces the definitions of a source by those of a commit. */
+    /** Replaces a source's definitions with those of a commit. */
     void publish(Origin origin, ParsedCommit parsed) {
         if (origin.others().isEmpty()) {
             return;
         }
         Map<EnsembleId, Definition> definitions = new HashMap<>();
         parsed.ensembles()
-                .forEach(one ->
-                        definitions.put(one.id(), new Definition(origin.name(), origin.source(), one.path(), true)));
+                .forEach(found -> definitions.put(
+                        found.id(), new Definition(origin.name(), origin.source(), found.path(), true)));
         parsed.invalid().forEach(id -> definitions.put(id, new Definition(origin.name(), origin.source(), "", false)));
         synchronized (this) {
             if (!definitions.equals(bySource.put(origin.name(), definitions))) {
@@ -51,7 +51,7 @@ public final class SharedDefinitions {
         }
     }
 
-    /** What a source must consider beside its own commit. A valid definition hides one that is not. */
+    /** Returns the definitions of all other sources. A valid definition takes precedence over an invalid one. */
     public synchronized SourceContext around(String source, Set<String> namespaces) {
         Map<EnsembleId, Definition> others = new HashMap<>();
         bySource.forEach((name, definitions) -> {
@@ -64,15 +64,15 @@ public final class SharedDefinitions {
     }
 
     /**
-     * Runs a comparison with the store while no other source runs one: what one source has read must not be outdated by a
-     * change that another one makes.
+     * Runs a comparison with the store under a lock shared by all sources, so that one source's writes cannot
+     * invalidate what another has just read.
      *
-     * @param heartbeat called about every second while it waits
-     * @return what the comparison returns; false if the source ends while it waits
+     * @param heartbeat called about every second while waiting for the lock
+     * @return the comparison's result; false if the source is stopped while waiting
      */
     boolean exclusively(Runnable heartbeat, BooleanSupplier comparison) {
         try {
-            while (!store.tryLock(SLICE_MILLIS, TimeUnit.MILLISECONDS)) {
+            while (!storeLock.tryLock(SLICE_MILLIS, TimeUnit.MILLISECONDS)) {
                 heartbeat.run();
             }
         } catch (InterruptedException e) {
@@ -82,7 +82,7 @@ public final class SharedDefinitions {
         try {
             return comparison.getAsBoolean();
         } finally {
-            store.unlock();
+            storeLock.unlock();
         }
     }
 }

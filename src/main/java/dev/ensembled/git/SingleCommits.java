@@ -8,9 +8,9 @@ import dev.ensembled.git.tree.CommitFiles;
 import java.nio.file.Path;
 
 /**
- * Reads single commits of the repository of a source, such as the head of a pull request, under the same limits. They are
- * shown and never applied: neither a signature nor a history is required. They have a clone of their own, so that nothing that
- * they contain can get into the clone of the source. Used by one thread.
+ * Reads individual commits of a source's repository, such as the head of a pull request, under the source's limits.
+ * These commits are displayed but never applied, so their signature and history are not checked. They use a separate
+ * clone, which keeps their content out of the source's clone. Not thread-safe.
  */
 public final class SingleCommits {
     private static final String DIRECTORY = "single-commits";

@@ -8,21 +8,21 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * The place of a source among the sources of its daemon.
+ * How a source relates to the daemon's other sources.
  *
- * @param origin its identity, which is recorded with each ensemble
- * @param namespaces the namespaces that it may touch; empty for all that the installation may manage
- * @param definitions what the sources of the daemon define
+ * @param origin the source's identity, which is recorded with each ensemble
+ * @param namespaces the namespaces the source may manage; empty for all that the installation may manage
+ * @param definitions the ensembles that the daemon's sources define
  * @param neighbors the other sources that follow the same repository
  */
 public record SourceScope(
         Origin origin, Set<String> namespaces, SharedDefinitions definitions, List<Neighbor> neighbors) {
 
     /**
-     * Another source of the same repository.
+     * Another source that follows the same repository.
      *
      * @param path its directory; empty for the whole repository
-     * @param specs reads files as that source does
+     * @param specs the spec reader of that source
      */
     public record Neighbor(String name, String path, SpecReader specs) {}
 
@@ -33,7 +33,7 @@ public record SourceScope(
         neighbors = List.copyOf(neighbors);
     }
 
-    /** The scope of the only source of a daemon. */
+    /** Returns the scope for a daemon with a single source. */
     public static SourceScope alone(GitSettings settings, String installation) {
         return new SourceScope(
                 new Origin(settings.origin(), installation), Set.of(), new SharedDefinitions(), List.of());

@@ -35,29 +35,29 @@ import java.util.stream.Collectors;
 import org.jboss.logging.Logger;
 
 /**
- * Updates the store to a commit. Each change is made separately, so that a change that fails does not prevent the others
- * (docs/invariants.md, rule 11). An instance is used for one commit, once.
+ * Applies a commit to the store. Each change is applied separately, so that one failure does not block the other
+ * changes (docs/invariants.md, rule 11). An instance is used once, for one commit.
  */
 final class StoreUpdate {
     private static final Logger LOG = Logger.getLogger(StoreUpdate.class);
 
     private final SourceChanges store;
-    private final AcceptanceResult decided;
+    private final AcceptanceResult decision;
     private final Map<EnsembleId, SourceStatus> sources = new TreeMap<>();
     private final Map<EnsembleId, String> failures = new TreeMap<>();
     private final List<String> gone = new ArrayList<>();
-    private boolean refused;
+    private boolean anyRejected;
 
-    private StoreUpdate(SourceChanges store, AcceptanceResult decided) {
+    private StoreUpdate(SourceChanges store, AcceptanceResult decision) {
         this.store = store;
-        this.decided = decided;
+        this.decision = decision;
     }
 
     /**
-     * Decides what a commit changes in the store, and makes these changes in their order.
+     * Works out what a commit changes in the store, and applies the changes in order.
      *
-     * @param before the ensembles after the last update, whose failures the log has
-     * @param scope of the source of the commit; ensembles of other installations are not included
+     * @param before the ensembles after the previous update, whose failures are already logged
+     * @param scope the scope of the commit's source; ensembles of other installations are excluded
      * @param heartbeat called before each change
      */
     static StoreUpdate to(
@@ -75,20 +75,20 @@ final class StoreUpdate {
                 .map(ZooKeeperEnsemble::id)
                 .collect(Collectors.toSet());
         List<StoredEnsemble> stored = all.stream()
-                .map(one -> relabelled.contains(one.id()) ? one.asEdited() : one)
+                .map(ensemble -> relabelled.contains(ensemble.id()) ? ensemble.asEdited() : ensemble)
                 .toList();
         Commit toAccept =
                 new Commit(commit.commit().id(), scope.origin(), commit.unread(), moved.context(commit, stored));
         StoreUpdate update =
                 new StoreUpdate(store.decidedOn(all), Acceptance.decide(toAccept, commit.parsed(), stored, leftovers));
-        all.forEach(one -> one.source()
+        all.forEach(ensemble -> ensemble.source()
                 .filter(source -> !scope.origin().isOfAnother(source))
-                .ifPresent(source -> update.sources.put(one.id(), source)));
-        update.makeAll(before, heartbeat);
+                .ifPresent(source -> update.sources.put(ensemble.id(), source)));
+        update.applyAll(before, heartbeat);
         return update;
     }
 
-    /** An ensemble that cannot be read delays no other: the change of it is tried, and fails alone. */
+    /** An unreadable ensemble must not delay the others: its change is attempted and fails on its own. */
     private static boolean hasMetadata(SourceStore store, ZooKeeperEnsemble resource) {
         try {
             return store.hasMetadata(resource);
@@ -97,59 +97,61 @@ final class StoreUpdate {
         }
     }
 
-    private void makeAll(List<GitState.Ensemble> before, Runnable heartbeat) {
-        for (Change change : decided.changes()) {
+    private void applyAll(List<GitState.Ensemble> before, Runnable heartbeat) {
+        for (Change change : decision.changes()) {
             heartbeat.run();
             try {
-                makeOrHold(change);
+                applyOrHold(change);
             } catch (ChangedMeanwhileException e) {
                 LogEntry.of("git change outdated, deciding again")
                         .with(LogKey.ENSEMBLE, change.id())
                         .with(LogKey.CHANGE, change.getClass().getSimpleName())
                         .with(LogKey.REASON, e.getMessage())
                         .info(LOG);
-                failed(change, e);
+                recordFailure(change, e);
             } catch (RetryLaterException e) {
-                failed(change, e);
+                recordFailure(change, e);
                 Optional<String> reason = Optional.of(failures.get(change.id()));
-                boolean known = before.stream()
-                        .anyMatch(one -> one.id().equals(change.id())
-                                && one.storeFailure().equals(reason));
+                boolean repeated = before.stream()
+                        .anyMatch(ensemble -> ensemble.id().equals(change.id())
+                                && ensemble.storeFailure().equals(reason));
                 LogEntry.of("git change not stored, trying again")
                         .with(LogKey.ENSEMBLE, change.id())
                         .with(LogKey.CHANGE, change.getClass().getSimpleName())
                         .with(LogKey.REASON, reason.get())
-                        .log(LOG, known ? Logger.Level.DEBUG : Logger.Level.WARN, null);
+                        .log(LOG, repeated ? Logger.Level.DEBUG : Logger.Level.WARN, null);
             } catch (RuntimeException e) {
                 LogEntry.of("git change not stored")
                         .with(LogKey.ENSEMBLE, change.id())
                         .with(LogKey.CHANGE, change.getClass().getSimpleName())
                         .log(LOG, Logger.Level.WARN, e);
-                failed(change, e);
+                recordFailure(change, e);
             }
         }
     }
 
-    private void failed(Change change, RuntimeException cause) {
+    private void recordFailure(Change change, RuntimeException cause) {
         failures.put(change.id(), DisplayText.sentences(String.valueOf(cause.getMessage())));
         sources.putIfAbsent(change.id(), new SourceStatus(null, change.source().path(), null, null));
     }
 
-    private void makeOrHold(Change change) {
+    private void applyOrHold(Change change) {
         try {
-            make(change);
+            apply(change);
         } catch (SpecRefusedException e) {
-            refused(change, DisplayText.oneLine(e.getMessage()));
+            holdRejected(change, DisplayText.oneLine(e.getMessage()));
         }
     }
 
-    /** Rule 11: the stored spec stays in force, with the reason in its status; the next comparison tries the file again. */
-    private void refused(Change change, String why) {
-        refused = true;
+    /**
+     * Rule 11: the stored spec stays in effect, with the reason in its status. The next comparison retries the file.
+     */
+    private void holdRejected(Change change, String why) {
+        anyRejected = true;
         String path = change.source().path();
         SourceStatus before = sources.get(change.id());
         if (before == null) {
-            logRefusal(change, why);
+            logRejection(change, why);
             failures.put(change.id(), why);
             sources.put(change.id(), new SourceStatus(null, path, null, null));
             return;
@@ -158,12 +160,12 @@ final class StoreUpdate {
                 "The last good spec stays in force, because the API server rejected the spec in " + path + ": " + why;
         SourceStatus held = before.with(SourceState.Held.name(), message);
         if (!held.equals(before)) {
-            logRefusal(change, why);
-            make(new Hold(change.id(), held));
+            logRejection(change, why);
+            apply(new Hold(change.id(), held));
         }
     }
 
-    private static void logRefusal(Change change, String why) {
+    private static void logRejection(Change change, String why) {
         LogEntry.of("git change refused")
                 .with(LogKey.ENSEMBLE, change.id())
                 .with(LogKey.PATH, change.source().path())
@@ -172,19 +174,19 @@ final class StoreUpdate {
     }
 
     /**
-     * Whether there is nothing to try again. A spec that the store refused may be accepted later, for instance when a policy of
-     * the cluster has changed.
+     * Whether nothing is left to retry. A rejected spec is retried, because the store may accept it later, for example
+     * after a cluster policy changes.
      */
     boolean isFinal() {
-        return failures.isEmpty() && !refused && !decided.contested();
+        return failures.isEmpty() && !anyRejected && !decision.contested();
     }
 
-    /** The violations that only appear in the comparison with the store. */
+    /** Returns the violations found only by comparing the commit with the store. */
     List<Violation> violations() {
-        return decided.violations();
+        return decision.violations();
     }
 
-    private void make(Change change) {
+    private void apply(Change change) {
         SourceStatus source = change.source();
         if (change instanceof Accept accept) {
             store.accept(accept.resource(), source);
@@ -218,12 +220,12 @@ final class StoreUpdate {
         return result;
     }
 
-    /** The ensembles that were orphaned or removed, each with what happened to it. */
+    /** Returns a line for each ensemble that was orphaned or removed. */
     List<String> gone() {
         return gone;
     }
 
-    /** A message about what failed; empty if nothing failed. */
+    /** Returns a summary of the failures; empty if there were none. */
     Optional<String> failed() {
         return failures.isEmpty()
                 ? Optional.empty()

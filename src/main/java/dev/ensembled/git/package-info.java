@@ -1,5 +1,5 @@
 /**
- * Fetches one reference of the config repository and passes the content of its files to the store. The loop is
- * {@link dev.ensembled.git.GitSource}; the sub-packages are layers below it, of which {@code reference} is the lowest.
+ * Fetches one reference of the config repository and passes its specs to the store. The main loop is {@link
+ * dev.ensembled.git.GitSource}. The sub-packages are layers below it, with {@code reference} at the bottom.
  */
 package dev.ensembled.git;

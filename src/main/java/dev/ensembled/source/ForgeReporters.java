@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Reports to the forges of the sources that have one, each on a thread of its own. Thread-safe. */
+/** Runs a reporter, in its own thread, for each source that has a Git provider configured. Thread-safe. */
 public final class ForgeReporters implements AutoCloseable {
     private final Map<String, ForgeReporter> bySource = new LinkedHashMap<>();
 
     /**
      * Creates reporters that do nothing until they are started.
      *
-     * @param planner plans for these sources
+     * @param planner the planner for these sources
      * @param results returns the latest result of each ensemble
      */
     public ForgeReporters(
@@ -38,29 +38,28 @@ public final class ForgeReporters implements AutoCloseable {
                                 clock))));
     }
 
-    /** Begins to report. */
     public void start() {
         bySource.values().forEach(ForgeReporter::start);
     }
 
-    /** Requests that pull requests of a source are planned soon, if anything is reported to its forge. */
+    /** Triggers planning of a source's pull requests, if the source has a reporter. */
     void pullRequestsChanged(String source) {
         Optional.ofNullable(bySource.get(source)).ifPresent(ForgeReporter::pullRequestsChanged);
     }
 
-    /** Whether anything is reported to the forge of a source. */
+    /** Whether the source has a reporter. */
     boolean has(String source) {
         return bySource.containsKey(source);
     }
 
-    /** Why requests fail, by the names of the sources; empty if they do not. */
+    /** Returns the current failure of each failing reporter, by source name. */
     public Map<String, ForgeReporter.Failure> failures() {
         Map<String, ForgeReporter.Failure> failures = new LinkedHashMap<>();
         bySource.forEach((name, reporter) -> reporter.failure().ifPresent(failure -> failures.put(name, failure)));
         return failures;
     }
 
-    /** How many writes wait, by the names of the sources. */
+    /** Returns the number of queued writes, by source name. */
     public Map<String, Integer> waiting() {
         Map<String, Integer> waiting = new LinkedHashMap<>();
         bySource.forEach((name, reporter) -> waiting.put(name, reporter.waiting()));

@@ -4,7 +4,8 @@ import dev.ensembled.driver.leadership.Hint;
 import dev.ensembled.driver.leadership.Leadership;
 
 /**
- * Hints that a source may have changed: the replica that leads follows them, and another one passes them on to it. Thread-safe.
+ * Handles hints that a source may have changed. The active replica acts on a hint, and a standby replica forwards it to
+ * the active one. Thread-safe.
  */
 public final class Hints {
     private final Sources sources;
@@ -17,23 +18,23 @@ public final class Hints {
         this.leadership = leadership;
     }
 
-    /** Requests that all sources fetch soon; returns false if there is none. */
+    /** Triggers a fetch of all sources; returns false if there are none. */
     public boolean fetch() {
         sources.names().forEach(this::fetch);
         return !sources.names().isEmpty();
     }
 
-    /** Requests that one source fetches soon; returns false if there is no source of this name. */
+    /** Triggers a fetch of one source; returns false if there is no such source. */
     public boolean fetch(String source) {
-        return sources.names().contains(source) && follow(new Hint(Hint.Kind.FETCH, source));
+        return sources.names().contains(source) && dispatch(new Hint(Hint.Kind.FETCH, source));
     }
 
-    /** Requests that pull requests of a source are planned soon; returns false if nothing is reported to its forge. */
+    /** Triggers planning of a source's pull requests; returns false if the source has no Git provider configured. */
     public boolean pullRequests(String source) {
-        return forges.has(source) && follow(new Hint(Hint.Kind.PULL_REQUESTS, source));
+        return forges.has(source) && dispatch(new Hint(Hint.Kind.PULL_REQUESTS, source));
     }
 
-    private boolean follow(Hint hint) {
+    private boolean dispatch(Hint hint) {
         if (leadership.isLeading()) {
             receive(hint);
         } else {
@@ -42,7 +43,7 @@ public final class Hints {
         return true;
     }
 
-    /** Follows a hint, if its source exists. */
+    /** Acts on a hint, if its source exists. */
     public void receive(Hint hint) {
         switch (hint.kind()) {
             case FETCH -> sources.fetchNow(hint.source());

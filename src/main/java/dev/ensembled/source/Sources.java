@@ -27,22 +27,22 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The Git sources of the daemon. Each has its own thread, clone and record of the last accepted commit, so that one that fails
- * does not stop the others; they share what they define ({@link SharedDefinitions}). Thread-safe.
+ * The daemon's Git sources. Each has its own thread, clone and record of the last accepted commit, so a failing source
+ * does not affect the others. They share only their {@link SharedDefinitions}. Thread-safe.
  */
 public final class Sources implements AutoCloseable {
     private final Map<String, Source> all = new LinkedHashMap<>();
     private final Settings settings;
     private final SharedDefinitions definitions = new SharedDefinitions();
 
-    /** A source and what it is made from. */
+    /** A source with its settings and identity. */
     record Source(SourceSettings settings, Origin origin, GitSource git) {}
 
     /**
      * Creates sources that do nothing until they are started.
      *
-     * @param records returns the record of the last accepted commit of a source, by its name
-     * @param store that takes their commits
+     * @param records returns the record of the last accepted commit for a source name
+     * @param store receives the specs from the sources' commits
      */
     public Sources(
             List<SourceSettings> list,
@@ -81,7 +81,7 @@ public final class Sources implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns a reader of the specs of a source; each source has one, since it may be limited to namespaces. */
+    /** Each source has its own spec reader, because it may be limited to certain namespaces. */
     private SpecReader specs(SourceSettings source) {
         return new SpecReader(
                 settings.defaultNamespace(),
@@ -89,24 +89,23 @@ public final class Sources implements AutoCloseable {
                 Installation.mirror(settings));
     }
 
-    /** Begins to fetch. */
+    /** Starts fetching. */
     public void start() {
-        all.values().forEach(one -> one.git().start());
+        all.values().forEach(entry -> entry.git().start());
     }
 
-    /** The sources by their names, in the order of the configuration. */
+    /** The sources by name, in configuration order. */
     Map<String, Source> all() {
         return all;
     }
 
-    /** The names of all sources. */
     public Set<String> names() {
         return all.keySet();
     }
 
-    /** Requests that a source fetches soon, if there is one of this name. */
+    /** Triggers a fetch of the named source, if it exists. */
     void fetchNow(String name) {
-        Optional.ofNullable(all.get(name)).ifPresent(one -> one.git().fetchNow());
+        Optional.ofNullable(all.get(name)).ifPresent(entry -> entry.git().fetchNow());
     }
 
     /** Whether a push to this ref of its repository may change which commit a source follows. */
@@ -114,31 +113,31 @@ public final class Sources implements AutoCloseable {
         return all.containsKey(name) && all.get(name).git().movesWith(ref);
     }
 
-    /** Makes the sources restore what other clients changed in the store. */
+    /** Makes the sources undo changes that other clients made in the store. */
     public void resync() {
-        all.values().forEach(one -> one.git().resync());
+        all.values().forEach(entry -> entry.git().resync());
     }
 
-    /** Returns the directory with the credentials of a source; empty if there is none of this name. */
+    /** Returns a source's credentials directory; empty if there is no such source. */
     public Optional<Path> credentials(String name) {
-        return Optional.ofNullable(all.get(name)).map(one -> one.settings().credentials());
+        return Optional.ofNullable(all.get(name)).map(entry -> entry.settings().credentials());
     }
 
-    /** Returns what each source has fetched since the process started, by its name. */
+    /** Returns the fetch statistics, by source name. */
     public Map<String, GitSource.Fetches> fetches() {
         Map<String, GitSource.Fetches> fetches = new LinkedHashMap<>();
-        all.forEach((name, one) -> fetches.put(name, one.git().fetches()));
+        all.forEach((name, entry) -> fetches.put(name, entry.git().fetches()));
         return fetches;
     }
 
-    /** Returns the state of each source by its name, in the order of the configuration. */
+    /** Returns the state of each source by name, in configuration order. */
     public Map<String, GitState> states() {
         Map<String, GitState> states = new LinkedHashMap<>();
-        all.forEach((name, one) -> states.put(name, one.git().state()));
+        all.forEach((name, entry) -> states.put(name, entry.git().state()));
         return states;
     }
 
-    /** Returns which source that was started has sent no heartbeat since a time; empty if all have. */
+    /** Describes the first started source whose last heartbeat is before {@code limit}; empty if there is none. */
     public Optional<String> wedged(Instant limit) {
         return all.values().stream()
                 .map(Source::git)
@@ -148,7 +147,7 @@ public final class Sources implements AutoCloseable {
                 .map(git -> "the Git source " + git.name() + " has sent no heartbeat since " + git.lastHeartbeat());
     }
 
-    /** Returns the sources for plans; without a source, plans are made as for one that has accepted nothing. */
+    /** Returns the sources to plan against. If none is configured, returns a placeholder that has accepted nothing. */
     public List<PlannedSource> planned() {
         if (all.isEmpty()) {
             SpecReader specs = new SpecReader(
@@ -159,18 +158,18 @@ public final class Sources implements AutoCloseable {
         return all.values().stream().map(this::planned).toList();
     }
 
-    private PlannedSource planned(Source one) {
-        SourceSettings source = one.settings();
+    private PlannedSource planned(Source entry) {
+        SourceSettings source = entry.settings();
         return new PlannedSource(
-                one.origin(),
+                entry.origin(),
                 specs(source),
                 source.git().path(),
-                // A replica that follows reads no source, and must not say that a removal waits for that
-                () -> definitions.around(source.name(), source.namespaces()).allRead(one.origin()));
+                // A standby replica reads no sources, so its plans must not claim that a removal is waiting for one.
+                () -> definitions.around(source.name(), source.namespaces()).allRead(entry.origin()));
     }
 
     @Override
     public void close() {
-        all.values().forEach(one -> one.git().close());
+        all.values().forEach(entry -> entry.git().close());
     }
 }

@@ -1,2 +1,4 @@
-/** The repositories that the daemon follows, each with the forge that it reports to, and the hints that one of them has changed. */
+/**
+ * The repositories that the daemon follows, the Git providers that it reports to, and the hints that trigger a fetch.
+ */
 package dev.ensembled.source;

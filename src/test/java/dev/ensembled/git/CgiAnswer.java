@@ -31,7 +31,7 @@ final class CgiAnswer {
         return body;
     }
 
-    /** Runs the program; its request is small enough for a pipe. */
+    /** Runs the program. The request must fit in the pipe's buffer. */
     static CgiAnswer of(ProcessBuilder program, byte[] request) throws IOException {
         program.environment().put("CONTENT_LENGTH", String.valueOf(request.length));
         program.redirectError(ProcessBuilder.Redirect.DISCARD);
@@ -39,7 +39,7 @@ final class CgiAnswer {
         try (OutputStream in = process.getOutputStream()) {
             in.write(request);
         } catch (IOException e) {
-            // a backend that refuses a request need not read it; its response follows
+            // A backend that rejects a request may not read it, but still responds.
             process.getErrorStream().close();
         }
         return parse(process.getInputStream().readAllBytes());

@@ -26,7 +26,7 @@ import org.eclipse.jgit.lib.Repository;
 import org.eclipse.jgit.lib.TagBuilder;
 import org.eclipse.jgit.storage.file.FileRepositoryBuilder;
 
-/** A real bare repository whose commits may contain what no well-meaning user would commit. */
+/** A real bare repository for tests, which can also create malformed or hostile commits. */
 public final class ConfigRepo implements AutoCloseable {
     private final Path directory;
     private final Repository repository;
@@ -42,7 +42,7 @@ public final class ConfigRepo implements AutoCloseable {
                 .setGitDir(directory.toFile())
                 .build();
         repository.create(true);
-        // Some tests commit files that are large because they cannot be compressed
+        // Some tests commit large incompressible files.
         repository.getConfig().setInt("core", null, "compression", 0);
         repository.getConfig().save();
         repository.updateRef(Constants.HEAD).link(Constants.R_HEADS + "main");
@@ -80,13 +80,13 @@ public final class ConfigRepo implements AutoCloseable {
         return this;
     }
 
-    /** Signs all commits and annotated tags from now on: the signer returns the armored signature of a payload. */
+    /** Signs all later commits and annotated tags. The signer returns the armored signature of a payload. */
     public ConfigRepo signedBy(UnaryOperator<byte[]> signer) {
         this.signer = Optional.of(signer);
         return this;
     }
 
-    /** Signs no commit or tag from now on. */
+    /** Stops signing commits and tags. */
     public ConfigRepo unsigned() {
         this.signer = Optional.empty();
         return this;
@@ -112,7 +112,7 @@ public final class ConfigRepo implements AutoCloseable {
         return commit("main", message, true);
     }
 
-    /** Replaces {@code main} by a commit without history, as a force-push may. */
+    /** Replaces {@code main} with a commit that has no parents, as a force push can. */
     public String rewrite(String message) {
         return commit("main", message, false);
     }
@@ -121,7 +121,7 @@ public final class ConfigRepo implements AutoCloseable {
         return commits(branch, message, onTop, 1).get(0);
     }
 
-    /** Creates commits on top of each other, all with the same files; much quicker than one by one. */
+    /** Creates a chain of commits with the same files, much faster than committing one at a time. */
     public List<String> commits(String branch, String message, boolean onTop, int count) {
         List<String> ids = new ArrayList<>();
         try (ObjectInserter objects = repository.newObjectInserter()) {
@@ -166,7 +166,7 @@ public final class ConfigRepo implements AutoCloseable {
         point(Constants.R_TAGS + name, ObjectId.fromString(commit));
     }
 
-    /** Creates or moves an annotated tag, which is signed as commits are. */
+    /** Creates or moves an annotated tag, which is signed if commits are. */
     public void annotatedTag(String name, String commit) {
         try (ObjectInserter objects = repository.newObjectInserter()) {
             TagBuilder tag = new TagBuilder();
@@ -185,7 +185,7 @@ public final class ConfigRepo implements AutoCloseable {
         }
     }
 
-    /** Publishes the object of an annotated tag under another name. */
+    /** Publishes an annotated tag's object under a different name. */
     public void copyTag(String from, String to) {
         try {
             point(

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Removals that wait for a confirmation: a real repository, and the store and the request files of the local platform. */
+/** Tests removals that need confirmation, with a real repository and the local platform's store and request files. */
 @Timeout(60)
 class ConfirmedRemovalTest {
     private static final EnsembleId KAFKA = new EnsembleId("prod", "kafka");
@@ -95,11 +95,11 @@ class ConfirmedRemovalTest {
         Polling.within(Duration.ofSeconds(30)).until(reached::getAsBoolean);
     }
 
-    private SourceStatus standing(EnsembleId id) {
+    private SourceStatus sourceStatus(EnsembleId id) {
         return store.get(id).orElseThrow().source().orElseThrow();
     }
 
-    /** As the daemon does when a cycle sees the request. */
+    /** Confirms a removal and resyncs, as the daemon does when a cycle sees the request. */
     private void confirm(EnsembleId id, String commit) throws IOException {
         store.requests().set(id, Requests.CONFIRM_REMOVAL, commit);
         source.resync();
@@ -110,28 +110,28 @@ class ConfirmedRemovalTest {
         // When one commit removes two ensembles
         String removing = repo.delete("kafka.yaml").delete("pinot.yaml").commit("Remove two");
         settle(removing);
-        // Then both keep their specs, and name the commit, how many others and the command
-        assertThat(standing(KAFKA).removal()).isEqualTo(new PendingRemoval(removing, 2, true));
-        assertThat(standing(PINOT).removal()).isEqualTo(new PendingRemoval(removing, 2, false));
-        assertThat(standing(KAFKA).message())
+        // Then both keep their specs, and report the commit, the number of other removals, and the command to run
+        assertThat(sourceStatus(KAFKA).removal()).isEqualTo(new PendingRemoval(removing, 2, true));
+        assertThat(sourceStatus(PINOT).removal()).isEqualTo(new PendingRemoval(removing, 2, false));
+        assertThat(sourceStatus(KAFKA).message())
                 .contains("and 1 other ensemble", "ensembled approve kafka -n prod --removal " + removing);
         assertThat(source.state().unsyncedEnsembles()).hasSize(2).allSatisfy(line -> assertThat(line)
                 .contains("RemovalPending"));
-        // When a later commit is pushed, and a confirmation names another commit, then they still wait
+        // When later commits are pushed and the confirmation names the wrong commit, then they still wait
         settle(repo.write("README.md", "x").commit("More"));
         confirm(KAFKA, repo.head("main"));
         settle(repo.write("README.md", "y").commit("Still more"));
-        assertThat(standing(KAFKA).removal().commit()).isEqualTo(removing);
+        assertThat(sourceStatus(KAFKA).removal().commit()).isEqualTo(removing);
         // When each is confirmed, then one is removed, and the other one is orphaned
         confirm(KAFKA, removing);
         await(() -> store.get(KAFKA).isEmpty());
-        assertThat(standing(PINOT).state()).isEqualTo("RemovalPending");
+        assertThat(sourceStatus(PINOT).state()).isEqualTo("RemovalPending");
         confirm(PINOT, removing);
-        await(() -> standing(PINOT).state().equals("Orphaned"));
+        await(() -> sourceStatus(PINOT).state().equals("Orphaned"));
     }
 
     @Test
-    void revertEndsTheWaitingAndAnOldConfirmationConfirmsNothing() throws IOException {
+    void revertCancelsPendingRemovalAndOldConfirmationIsIgnored() throws IOException {
         String first = repo.head("main");
         String removing = repo.delete("kafka.yaml").delete("pinot.yaml").commit("Remove two");
         settle(removing);
@@ -139,14 +139,14 @@ class ConfirmedRemovalTest {
         repo.write("kafka.yaml", ensemble("kafka", "Delete")).write("pinot.yaml", ensemble("pinot", "Orphan"));
         settle(repo.commit("Revert"));
 
-        assertThat(standing(KAFKA).state()).isEqualTo("Synced");
-        assertThat(standing(KAFKA).commit()).isEqualTo(first);
-        assertThat(standing(PINOT).state()).isEqualTo("Synced");
+        assertThat(sourceStatus(KAFKA).state()).isEqualTo("Synced");
+        assertThat(sourceStatus(KAFKA).commit()).isEqualTo(first);
+        assertThat(sourceStatus(PINOT).state()).isEqualTo("Synced");
         // When the same files are removed again, then the confirmation of the first removal has no effect
         confirm(KAFKA, removing);
         String again = repo.delete("kafka.yaml").delete("pinot.yaml").commit("Remove again");
         settle(again);
-        assertThat(standing(KAFKA).removal().commit()).isEqualTo(again);
+        assertThat(sourceStatus(KAFKA).removal().commit()).isEqualTo(again);
     }
 
     @Test

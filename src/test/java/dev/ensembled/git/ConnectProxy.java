@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A proxy that tunnels HTTPS for clients with a user name and a password. While it is open, it is the proxy of this process for
+ * An HTTPS tunneling proxy that requires a user name and password. While open, it is the process's default proxy for
  * all addresses.
  */
 final class ConnectProxy extends ProxySelector implements AutoCloseable {
@@ -45,7 +45,7 @@ final class ConnectProxy extends ProxySelector implements AutoCloseable {
         expected = "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The number of connections that it tunneled. */
+    /** The number of tunneled connections. */
     int tunnels() {
         return tunnels.get();
     }
@@ -82,7 +82,7 @@ final class ConnectProxy extends ProxySelector implements AutoCloseable {
                 }
             }
             if (!authorization.equals(expected)) {
-                say(
+                respond(
                         client,
                         "407 Proxy Authentication Required\r\nProxy-Authenticate: Basic realm=\"proxy\"\r\n"
                                 + "Content-Length: 0");
@@ -90,20 +90,20 @@ final class ConnectProxy extends ProxySelector implements AutoCloseable {
             }
             tunnel(client, request.split("[ :]", -1));
         } catch (IOException e) {
-            // The client or the server ended the connection.
+            // The client or the server closed the connection.
         }
     }
 
     private void tunnel(Socket client, String[] connect) throws IOException {
         try (Socket target = new Socket(connect[1], Integer.parseInt(connect[2]))) {
             tunnels.incrementAndGet();
-            say(client, "200 Connection established");
+            respond(client, "200 Connection established");
             start(() -> copy(target, client));
             copy(client, target);
         }
     }
 
-    private static void say(Socket client, String answer) throws IOException {
+    private static void respond(Socket client, String answer) throws IOException {
         client.getOutputStream().write(("HTTP/1.1 " + answer + "\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
         client.getOutputStream().flush();
     }
@@ -115,7 +115,7 @@ final class ConnectProxy extends ProxySelector implements AutoCloseable {
             in.transferTo(out);
             to.shutdownOutput();
         } catch (IOException e) {
-            // The other direction has ended.
+            // The other direction was closed.
         }
     }
 

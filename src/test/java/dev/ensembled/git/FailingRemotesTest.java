@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each failure of a server over HTTP has its own message, which includes what to do; all with real servers. */
+/** Checks against real servers that each HTTP failure has its own message and remedy. */
 @Timeout(60)
 @Tag("integration")
 class FailingRemotesTest {
@@ -70,40 +70,40 @@ class FailingRemotesTest {
                 "200 | text/html  | Git server (content type text/html)  | configure credentials",
                 "200 | text/plain | Git server (content type text/plain) | the clone URL",
             })
-    void anAnswerIsNamed(int status, String type, String what, String toDo) throws Exception {
+    void errorResponseIsExplained(int status, String type, String what, String toDo) throws Exception {
         try (GitHttpServer server = GitHttpServer.http(directory)) {
             server.reply(
                     status,
                     Map.of("Content-Type", type, "WWW-Authenticate", "Basic realm=\"git\""),
                     "<html>Please log in</html>");
 
-            assertSays(failure(server.url("config.git"), Optional.empty()), what, toDo);
+            assertExplains(failure(server.url("config.git"), Optional.empty()), what, toDo);
         }
     }
 
     @Test
-    void aKindOfAuthenticationThatIsNotKnownIsNamed() throws Exception {
+    void unknownAuthenticationSchemeIsReported() throws Exception {
         try (GitHttpServer server = GitHttpServer.http(directory)) {
             server.reply(401, Map.of("WWW-Authenticate", "SomethingElse"), "");
 
-            assertSays(
+            assertExplains(
                     failure(server.url("config.git"), Optional.empty()), "unsupported authentication method", "basic");
         }
     }
 
     @Test
-    void anEmptyRepositoryAndAMissingBranchAreNamed() throws Exception {
+    void emptyRepositoryAndAMissingBranchAreReported() throws Exception {
         try (ConfigRepo empty = new ConfigRepo(directory.resolve("empty.git"));
                 GitHttpServer server = GitHttpServer.http(directory)) {
             assertThat(empty.directory()).exists();
-            assertSays(
+            assertExplains(
                     failure(server.url("empty.git"), Optional.empty()),
                     "Branch \"main\" not found in repository ",
                     "Push");
 
             repo.commit("other", "Elsewhere", false);
             repo.deleteBranch("main");
-            assertSays(
+            assertExplains(
                     failure(server.url("config.git"), Optional.empty()),
                     "Branch \"main\" not found",
                     "an existing branch: other");
@@ -111,30 +111,30 @@ class FailingRemotesTest {
     }
 
     @Test
-    void anotherPortThanTheOneForTlsIsNamed() throws Exception {
+    void httpsToAPlainHttpPortIsReported() throws Exception {
         try (GitHttpServer server = GitHttpServer.http(directory)) {
             String url = server.url("config.git").replace("http:", "https:");
 
-            assertSays(failure(url, Optional.empty()), "does not use TLS", "Check the port");
+            assertExplains(failure(url, Optional.empty()), "does not use TLS", "Check the port");
         }
     }
 
     @Test
-    void plainHttpAtAPortForTlsIsNamed() throws Exception {
+    void plainHttpToATlsPortIsReported() throws Exception {
         TestCertificate certificate = TestCertificate.in(directory.resolve("certificate"));
         try (GitHttpServer server = GitHttpServer.https(directory, certificate)) {
             String url = server.url("config.git").replace("https:", "http:");
 
-            assertSays(failure(url, Optional.empty()), "may require TLS", "must be https");
+            assertExplains(failure(url, Optional.empty()), "may require TLS", "must be https");
         }
     }
 
     @Test
-    void aCertificateThatExpiredIsNamed() throws Exception {
+    void expiredCertificateIsReported() throws Exception {
         TestCertificate certificate = TestCertificate.signed(
                 directory.resolve("certificate"), Instant.now().minus(Duration.ofDays(40)));
         try (GitHttpServer server = GitHttpServer.https(directory, certificate)) {
-            assertSays(
+            assertExplains(
                     failure(server.url("config.git"), Optional.of(certificate.pem())),
                     "has expired",
                     "Renew the certificate");
@@ -142,20 +142,20 @@ class FailingRemotesTest {
     }
 
     @Test
-    void aCertificateThatIsNotYetValidIsNamed() throws Exception {
+    void certificateThatIsNotYetValidIsReported() throws Exception {
         TestCertificate certificate = TestCertificate.signed(
                 directory.resolve("certificate"), Instant.now().plus(Duration.ofDays(3)));
         try (GitHttpServer server = GitHttpServer.https(directory, certificate)) {
-            assertSays(
+            assertExplains(
                     failure(server.url("config.git"), Optional.of(certificate.pem())), "is not valid yet", "the clock");
         }
     }
 
     @Test
-    void aCertificateForAnotherNameIsNamed() throws Exception {
+    void certificateForAnotherNameIsReported() throws Exception {
         TestCertificate certificate = TestCertificate.in(directory.resolve("certificate"), "192.0.2.7");
         try (GitHttpServer server = GitHttpServer.https(directory, certificate)) {
-            assertSays(
+            assertExplains(
                     failure(server.url("config.git"), Optional.of(certificate.pem())),
                     "is not valid for this host name",
                     "Use a host name in the URL");
@@ -163,11 +163,11 @@ class FailingRemotesTest {
     }
 
     @Test
-    void aCertificateOfAnAuthorityThatIsNotMountedIsNamed() throws Exception {
+    void untrustedCaIsReported() throws Exception {
         TestCertificate certificate = TestCertificate.in(directory.resolve("certificate"));
         TestCertificate mounted = TestCertificate.in(directory.resolve("other"));
         try (GitHttpServer server = GitHttpServer.https(directory, certificate)) {
-            assertSays(
+            assertExplains(
                     failure(server.url("config.git"), Optional.of(mounted.pem())),
                     "is not trusted",
                     "another server may be impersonating it");
@@ -175,47 +175,47 @@ class FailingRemotesTest {
     }
 
     @Test
-    void aFileWithAuthoritiesThatHasNoneIsNamed() throws Exception {
+    void caFileWithoutCertificatesIsReported() throws Exception {
         Path pem = Files.writeString(directory.resolve("ca.pem"), "no certificate\n");
 
-        assertSays(
+        assertExplains(
                 failure("https://" + stoppedServer() + "/c.git", Optional.of(pem)), pem + " cannot be used", "in PEM");
     }
 
     @Test
-    void aServerThatIsNotThereIsNamed() throws IOException {
+    void unreachableServerIsReported() throws IOException {
         String server = stoppedServer();
 
-        assertSays(
+        assertExplains(
                 failure("https://" + server + "/c.git", Optional.empty()),
                 server + " refused the connection",
                 "the URL");
     }
 
-    /** The address at which a server listened until now. */
+    /** Returns an address on which a server was listening a moment ago. */
     private static String stoppedServer() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return "127.0.0.1:" + socket.getLocalPort();
         }
     }
 
-    /** A name has at most 255 characters, so the resolver refuses this one itself and asks no server. */
+    /** The name exceeds 255 characters, so the resolver rejects it without querying a server. */
     @Test
-    void aNameThatIsUnknownIsNamed() {
+    void unknownHostIsReported() {
         String host = "no-such-host.".repeat(20) + "invalid";
 
-        assertSays(
+        assertExplains(
                 failure("https://" + host + "/c.git", Optional.empty()), "Cannot resolve the host name " + host, "DNS");
     }
 
     @Test
-    void aServerThatHangsUpIsNamed() throws Exception {
+    void serverThatHangsUpIsReported() throws Exception {
         try (ServerSocket socket = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             Thread server = new Thread(() -> answerAll(socket, ""));
             server.setDaemon(true);
             server.start();
 
-            assertSays(
+            assertExplains(
                     failure("http://127.0.0.1:" + socket.getLocalPort() + "/c.git", Optional.empty()),
                     "did not respond with plain HTTP",
                     "Check the port");
@@ -223,20 +223,21 @@ class FailingRemotesTest {
     }
 
     @Test
-    void aServerOfAnotherProtocolIsNamed() throws Exception {
+    void nonHttpServerIsReported() throws Exception {
         try (ServerSocket socket = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             Thread server = new Thread(() -> answerAll(socket, "SSH-2.0-OpenSSH_9.6\r\n"));
             server.setDaemon(true);
             server.start();
             String at = "127.0.0.1:" + socket.getLocalPort() + "/c.git";
 
-            assertSays(failure("http://" + at, Optional.empty()), "did not respond with plain HTTP", "Check the port");
-            assertSays(failure("https://" + at, Optional.empty()), "does not use TLS", "Check the port");
+            assertExplains(
+                    failure("http://" + at, Optional.empty()), "did not respond with plain HTTP", "Check the port");
+            assertExplains(failure("https://" + at, Optional.empty()), "does not use TLS", "Check the port");
         }
     }
 
     @Test
-    void aProxyThatWantsCredentialsIsNamed() throws Exception {
+    void proxyThatRequiresCredentialsIsReported() throws Exception {
         HttpServer proxy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         proxy.createContext("/", exchange -> {
             exchange.getResponseHeaders().set("Proxy-Authenticate", "Basic realm=\"proxy\"");
@@ -247,7 +248,7 @@ class FailingRemotesTest {
         ProxySelector before = ProxySelector.getDefault();
         ProxySelector.setDefault(always(proxy.getAddress()));
         try {
-            assertSays(
+            assertExplains(
                     failure("http://git.invalid/c.git", Optional.empty()), "The proxy for", "without authentication");
         } finally {
             ProxySelector.setDefault(before);
@@ -281,11 +282,11 @@ class FailingRemotesTest {
                 }
             }
         } catch (IOException e) {
-            // the test is over
+            // The test is over.
         }
     }
 
-    private static void assertSays(ExplainedException failure, String what, String toDo) {
+    private static void assertExplains(ExplainedException failure, String what, String toDo) {
         assertThat(failure).as("failure").isNotNull().hasMessageContaining(what);
         assertThat(failure.toDo()).contains(toDo);
     }

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 
-/** Fetches and parses for each line of its input, and prints the milliseconds and the KiB of heap that it took. */
+/** Fetches and parses once per input line, and prints the time in milliseconds and the heap used in KiB. */
 final class FetchCost {
     private FetchCost() {}
 

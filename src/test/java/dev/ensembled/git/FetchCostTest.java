@@ -21,8 +21,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What a push of one file costs in a repository with 10,000 files and 2,000 commits: prints the median of bytes, time and
- * memory for docs/performance.md. A measurement, which runs only on request.
+ * Measures the cost of a one-file push in a repository with 10,000 files and 2,000 commits. Prints the median bytes,
+ * time and memory for docs/performance.md. Runs only on request.
  */
 @EnabledIfSystemProperty(named = "fetch.cost", matches = "true")
 @Tag("integration")
@@ -36,7 +36,7 @@ class FetchCostTest {
 
     private int pushed;
 
-    /** What one fetch cost. */
+    /** The cost of one fetch. */
     private record Cost(long bytes, long millis, long before, long after, long peak) {}
 
     @Test
@@ -116,7 +116,7 @@ class FetchCostTest {
         return sorted.get(sorted.size() / 2);
     }
 
-    /** Adds commits of one file each; the first of all adds every file. */
+    /** Adds commits that change one file each. The very first commit adds all files. */
     private void load(Path repository, int commits) throws IOException, InterruptedException {
         Process git = new ProcessBuilder("git", "fast-import", "--quiet", "--done")
                 .directory(repository.toFile())

@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 
-/** Fetches and parses for each line of its input, in a process whose heap may be as small as in the cluster. */
+/** Fetches and parses once per input line, in a child process whose heap can be as small as in the cluster. */
 final class FetchInChild {
     private final GitRepository repository;
     private final CommitReader reader = new CommitReader(new SpecReader("default", Set.of()));

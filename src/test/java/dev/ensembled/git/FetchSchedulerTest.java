@@ -13,41 +13,41 @@ class FetchSchedulerTest {
     private static final Duration INTERVAL = Duration.ofMinutes(1);
 
     private final FakeClock clock = FakeClock.at(Instant.parse("2026-01-01T00:00:00Z"));
-    private final FetchScheduler agenda = new FetchScheduler(clock, INTERVAL, new Random(7));
+    private final FetchScheduler scheduler = new FetchScheduler(clock, INTERVAL, new Random(7));
 
     @Test
-    void fetchRunsAtOnceAndThenOncePerIntervalWithJitter() {
-        assertThat(agenda.due(clock.instant())).contains(Task.FETCH);
+    void fetchRunsImmediatelyAndThenOncePerIntervalWithJitter() {
+        assertThat(scheduler.due(clock.instant())).contains(Task.FETCH);
         fetch(true);
 
         clock.advance(Duration.ofSeconds(47));
-        assertThat(agenda.due(clock.instant())).isEmpty();
+        assertThat(scheduler.due(clock.instant())).isEmpty();
         clock.advance(Duration.ofSeconds(26));
-        assertThat(agenda.due(clock.instant())).contains(Task.FETCH);
+        assertThat(scheduler.due(clock.instant())).contains(Task.FETCH);
     }
 
     @Test
-    void aHintFetchesAfterASecondAtTheSoonestAndManyHintsFetchOnce() {
+    void hintsAreCoalescedAndWaitForTheMinimumGap() {
         fetch(true);
-        agenda.hintFetch();
-        agenda.hintFetch();
+        scheduler.hintFetch();
+        scheduler.hintFetch();
 
-        assertThat(agenda.due(clock.instant())).isEmpty();
+        assertThat(scheduler.due(clock.instant())).isEmpty();
         clock.advance(Duration.ofSeconds(1));
-        assertThat(agenda.due(clock.instant())).contains(Task.FETCH);
+        assertThat(scheduler.due(clock.instant())).contains(Task.FETCH);
         fetch(true);
         clock.advance(Duration.ofSeconds(2));
-        assertThat(agenda.due(clock.instant())).isEmpty();
+        assertThat(scheduler.due(clock.instant())).isEmpty();
     }
 
     @Test
-    void aHintDuringAFetchLeadsToAnother() {
-        agenda.fetchStarted();
-        agenda.hintFetch();
+    void hintDuringAFetchTriggersAnotherFetch() {
+        scheduler.fetchStarted();
+        scheduler.hintFetch();
         clock.advance(Duration.ofSeconds(3));
-        agenda.fetchEnded(true);
+        scheduler.fetchEnded(true);
 
-        assertThat(agenda.due(clock.instant())).contains(Task.FETCH);
+        assertThat(scheduler.due(clock.instant())).contains(Task.FETCH);
     }
 
     @Test
@@ -55,10 +55,10 @@ class FetchSchedulerTest {
         for (int failure = 0; failure < 10; failure++) {
             fetch(false);
         }
-        agenda.hintFetch();
+        scheduler.hintFetch();
         clock.advance(Duration.ofSeconds(1));
 
-        assertThat(agenda.due(clock.instant())).contains(Task.FETCH);
+        assertThat(scheduler.due(clock.instant())).contains(Task.FETCH);
     }
 
     @Test
@@ -69,45 +69,45 @@ class FetchSchedulerTest {
         fetch(false);
 
         clock.advance(Duration.ofMillis(2_500));
-        assertThat(agenda.due(clock.instant())).contains(Task.FETCH);
+        assertThat(scheduler.due(clock.instant())).contains(Task.FETCH);
     }
 
     @Test
-    void aRepairGoesBeforeAFetchAndIsTriedAgainWhenItFails() {
-        agenda.hintAccept();
-        assertThat(agenda.due(clock.instant())).contains(Task.ACCEPT);
-        agenda.acceptStarted();
-        agenda.acceptEnded(false);
+    void storeUpdateTakesPriorityAndIsRetried() {
+        scheduler.hintAccept();
+        assertThat(scheduler.due(clock.instant())).contains(Task.ACCEPT);
+        scheduler.acceptStarted();
+        scheduler.acceptEnded(false);
         fetch(true);
 
-        assertThat(agenda.due(clock.instant())).isEmpty();
+        assertThat(scheduler.due(clock.instant())).isEmpty();
         clock.advance(Duration.ofSeconds(3));
-        assertThat(agenda.due(clock.instant())).contains(Task.ACCEPT);
-        agenda.acceptStarted();
-        agenda.acceptEnded(true);
+        assertThat(scheduler.due(clock.instant())).contains(Task.ACCEPT);
+        scheduler.acceptStarted();
+        scheduler.acceptEnded(true);
         clock.advance(Duration.ofSeconds(30));
-        assertThat(agenda.due(clock.instant())).isEmpty();
+        assertThat(scheduler.due(clock.instant())).isEmpty();
     }
 
     @Test
-    void aClockThatIsSetBackStopsNothing() {
+    void clockSetBackDoesNotDelayFetches() {
         fetch(true);
 
         clock.advance(Duration.ofDays(-1));
 
-        assertThat(agenda.due(clock.instant())).contains(Task.FETCH);
+        assertThat(scheduler.due(clock.instant())).contains(Task.FETCH);
     }
 
     @Test
     void stopPrecedesEverythingElse() {
-        agenda.hintAccept();
-        agenda.end();
+        scheduler.hintAccept();
+        scheduler.end();
 
-        assertThat(agenda.due(clock.instant())).contains(Task.END);
+        assertThat(scheduler.due(clock.instant())).contains(Task.END);
     }
 
     private void fetch(boolean successful) {
-        agenda.fetchStarted();
-        agenda.fetchEnded(successful);
+        scheduler.fetchStarted();
+        scheduler.fetchEnded(successful);
     }
 }

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The {@code git} of this machine, as a person runs it. */
+/** Runs the installed {@code git} command. */
 public final class GitCommand {
     private GitCommand() {}
 

@@ -29,8 +29,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLParameters;
 
 /**
- * Serves the repositories of a directory over HTTP by Git's own {@code git http-backend}, and misbehaves on demand.
- * Listens on loopback, or on all addresses for clients on other machines.
+ * Serves the repositories in a directory over HTTP using {@code git http-backend}, and misbehaves on demand. Listens on
+ * loopback, or on all addresses for remote clients.
  */
 public final class GitHttpServer implements AutoCloseable {
     /** How requests are handled. */
@@ -42,11 +42,11 @@ public final class GitHttpServer implements AutoCloseable {
         HANG_IN_PACK,
         /** Send half of the pack, then break the connection. */
         BREAK_OFF_IN_PACK,
-        /** Send the right answer, one byte every 100 ms. */
+        /** Send the correct response, one byte every 100 ms. */
         DRIP,
         /** Answer 500. */
         FAIL,
-        /** Answer 200 with a body that is not Git's. */
+        /** Respond with 200 and a body that is not from Git. */
         GARBAGE
     }
 
@@ -96,7 +96,7 @@ public final class GitHttpServer implements AutoCloseable {
         return new GitHttpServer(root, Optional.of(certificate), InetAddress.getLoopbackAddress());
     }
 
-    /** The address of the repository in that directory below the root, for clients on this machine. */
+    /** The URL for local clients of a repository below the root. */
     public String url(String repository) {
         return (certificate.isPresent() ? "https" : "http") + "://127.0.0.1:" + port + "/" + repository;
     }
@@ -112,34 +112,34 @@ public final class GitHttpServer implements AutoCloseable {
         released = new CountDownLatch(1);
     }
 
-    /** Requires these credentials from all requests from now on. */
+    /** Requires these credentials on all later requests. */
     public void requireBasic(String user, String password) {
         String pair = user + ":" + password;
         authorization =
                 Optional.of("Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** Answers with this version of the protocol, such as {@code version=0}, whatever clients request. */
+    /** Forces a protocol version, such as {@code version=0}, whatever clients request. */
     public void speakOnly(String version) {
         protocol = Optional.of(version);
     }
 
-    /** Sends this response to every request from now on that has the required credentials. */
+    /** Sends this response to all later authenticated requests. */
     public void reply(int status, Map<String, String> headers, String body) {
         reply = Optional.of(new Reply(status, headers, body));
     }
 
-    /** Redirects every request from now on that has the required credentials to another address. */
+    /** Redirects all later authenticated requests. */
     public void redirectTo(String location) {
         reply(302, Map.of("Location", location), "");
     }
 
-    /** Redirects requests for a pack to another address from now on. */
+    /** Redirects all later requests for a pack. */
     public void redirectPacksTo(String location) {
         packsAt = Optional.of(location);
     }
 
-    /** Redirects requests for one repository to another one of this server from now on. */
+    /** Redirects requests for one repository to a different repository on this server. */
     public void move(String from, String to) {
         moved = Optional.of(new String[] {"/" + from, "/" + to});
     }
@@ -152,7 +152,7 @@ public final class GitHttpServer implements AutoCloseable {
                 .map(names -> asked.toString().replace(names[0], names[1]));
     }
 
-    /** The credentials of each request that had some. */
+    /** The credentials of each request that sent any. */
     public List<String> authorizations() {
         return List.copyOf(authorizations);
     }
@@ -167,7 +167,7 @@ public final class GitHttpServer implements AutoCloseable {
         return requests.get();
     }
 
-    /** How many answers contained a pack. */
+    /** How many responses contained a pack. */
     public int packs() {
         return packs.get();
     }

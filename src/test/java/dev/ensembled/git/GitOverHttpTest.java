@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Fetches over HTTP and HTTPS from Git's own server, which misbehaves. */
+/** Tests fetching over HTTP and HTTPS from a real Git server that misbehaves. */
 @Timeout(60)
 @Tag("integration")
 class GitOverHttpTest {
@@ -73,7 +73,7 @@ class GitOverHttpTest {
     }
 
     @Test
-    void anUnchangedBranchTransfersNothing() throws Exception {
+    void unchangedBranchTransfersNothing() throws Exception {
         try (GitHttpServer server = GitHttpServer.http(directory)) {
             GitRepository repository = new GitRepository(settings(server.url("config.git"), GitSettings.Files.none()));
             fetch(repository);
@@ -100,9 +100,9 @@ class GitOverHttpTest {
 
     @ParameterizedTest
     @EnumSource(names = {"HANG_BEFORE_HEADERS", "DRIP"})
-    void slowServerIsGivenUpAtTheDeadlineAndWorksLater(Behaviour behaviour) throws Exception {
+    void slowServerTimesOutAndWorksLater(Behaviour behaviour) throws Exception {
         try (GitHttpServer server = GitHttpServer.http(directory)) {
-            GitRepository repository = new GitRepository(hurried(server.url("config.git")));
+            GitRepository repository = new GitRepository(withShortTimeout(server.url("config.git")));
             server.behave(behaviour);
             AtomicInteger beats = new AtomicInteger();
 
@@ -111,7 +111,7 @@ class GitOverHttpTest {
 
             assertThat(failure).hasMessageContaining("timed out after 1 s while ");
             assertThat(beats).hasPositiveValue();
-            assertNoFetchGoesOn();
+            assertNoFetchIsRunning();
             server.behave(Behaviour.SERVE);
             GitRepository patient = new GitRepository(settings(server.url("config.git"), GitSettings.Files.none()));
             assertThat(fetch(patient).files()).hasSize(1);
@@ -119,7 +119,7 @@ class GitOverHttpTest {
     }
 
     @Test
-    void aFetchThatHangsInThePackSaysSoAndCanBeCancelled() throws Exception {
+    void fetchThatHangsInThePackCanBeCancelled() throws Exception {
         try (GitHttpServer server = GitHttpServer.http(directory)) {
             server.behave(Behaviour.HANG_IN_PACK);
             GitSettings settings = settings(server.url("config.git"), GitSettings.Files.none(), Duration.ofHours(1));
@@ -145,37 +145,37 @@ class GitOverHttpTest {
     }
 
     @Test
-    void aConnectionThatIsNeverAcceptedIsGivenUpAtTheDeadline() throws Exception {
+    void connectionThatIsNeverAcceptedTimesOut() throws Exception {
         try (ServerSocket full = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             List<Socket> waiting = fillQueue(full);
             ExplainedException failure =
-                    failure(new GitRepository(hurried("http://127.0.0.1:" + full.getLocalPort() + "/x.git")));
+                    failure(new GitRepository(withShortTimeout("http://127.0.0.1:" + full.getLocalPort() + "/x.git")));
             for (Socket socket : waiting) {
                 socket.close();
             }
 
             assertThat(failure).hasMessageContaining("timed out after 1 s");
-            assertNoFetchGoesOn();
+            assertNoFetchIsRunning();
         }
     }
 
     @Test
-    void headersThatTrickleInAreGivenUpAtTheDeadline() throws Exception {
+    void tricklingHeadersTimeOut() throws Exception {
         try (ServerSocket socket = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             Thread server = new Thread(() -> trickleHeaders(socket));
             server.setDaemon(true);
             server.start();
 
-            ExplainedException failure =
-                    failure(new GitRepository(hurried("http://127.0.0.1:" + socket.getLocalPort() + "/x.git")));
+            ExplainedException failure = failure(
+                    new GitRepository(withShortTimeout("http://127.0.0.1:" + socket.getLocalPort() + "/x.git")));
 
             assertThat(failure).hasMessageContaining("timed out after 1 s");
-            assertNoFetchGoesOn();
+            assertNoFetchIsRunning();
         }
     }
 
     @Test
-    void anInterruptedCallerGivesTheFetchUp() throws Exception {
+    void interruptingTheCallerCancelsTheFetch() throws Exception {
         try (GitHttpServer server = GitHttpServer.http(directory)) {
             server.behave(Behaviour.HANG_BEFORE_HEADERS);
             GitRepository repository = new GitRepository(
@@ -188,12 +188,12 @@ class GitOverHttpTest {
             caller.interrupt();
 
             caller.join();
-            assertNoFetchGoesOn();
+            assertNoFetchIsRunning();
         }
     }
 
     @Test
-    void aConnectionThatBreaksInThePackFailsAndWorksAfterwards() throws Exception {
+    void connectionThatBreaksInThePackFailsAndWorksAfterwards() throws Exception {
         try (GitHttpServer server = GitHttpServer.http(directory)) {
             GitRepository repository = new GitRepository(settings(server.url("config.git"), GitSettings.Files.none()));
             server.behave(Behaviour.BREAK_OFF_IN_PACK);
@@ -206,7 +206,7 @@ class GitOverHttpTest {
     }
 
     @Test
-    void aServerThatIsGoneSaysSoAndIsFoundAgain() throws Exception {
+    void serverOutageIsReportedAndFetchingRecovers() throws Exception {
         try (GitHttpServer server = GitHttpServer.http(directory)) {
             GitRepository repository = new GitRepository(settings(server.url("config.git"), GitSettings.Files.none()));
             CommitFiles before = fetch(repository);
@@ -221,7 +221,7 @@ class GitOverHttpTest {
     }
 
     @Test
-    void anErrorOfTheServerIsNamedAndKeepsTheClone() throws Exception {
+    void serverErrorIsReportedAndKeepsTheClone() throws Exception {
         try (GitHttpServer server = GitHttpServer.http(directory)) {
             GitSettings settings = settings(server.url("config.git"), GitSettings.Files.none());
             fetch(new GitRepository(settings));
@@ -236,7 +236,7 @@ class GitOverHttpTest {
     }
 
     @Test
-    void aRepositoryThatIsNotThereSaysSo() throws Exception {
+    void missingRepositoryIsReported() throws Exception {
         try (GitHttpServer server = GitHttpServer.http(directory)) {
             assertThat(failure(new GitRepository(settings(server.url("other.git"), GitSettings.Files.none()))))
                     .hasMessageContaining("not found (HTTP status 404)");
@@ -268,7 +268,7 @@ class GitOverHttpTest {
     }
 
     @Test
-    void credentialsAndAuthoritiesThatAppearAfterTheStartAreUsed() throws Exception {
+    void credentialsAndCasMountedAfterStartupAreUsed() throws Exception {
         TestCertificate certificate = TestCertificate.in(directory.resolve("server"));
         Path mounted = Files.createDirectories(directory.resolve("mounted"));
         try (GitHttpServer server = GitHttpServer.https(directory, certificate)) {
@@ -293,7 +293,7 @@ class GitOverHttpTest {
     }
 
     @Test
-    void credentialsAreNotSentOverPlainHttpHoweverLateTheyAppear() throws Exception {
+    void credentialsMountedLaterAreNotSentOverPlainHttp() throws Exception {
         Path mounted = Files.createDirectories(directory.resolve("mounted"));
         try (GitHttpServer server = GitHttpServer.http(directory)) {
             GitRepository repository = new GitRepository(settings(server.url("config.git"), all(mounted)));
@@ -307,7 +307,7 @@ class GitOverHttpTest {
     }
 
     @Test
-    void anEmptyCredentialFileSaysWhich() throws Exception {
+    void emptyCredentialFileIsReportedByName() throws Exception {
         Path mounted = Files.createDirectories(directory.resolve("mounted"));
         Files.writeString(mounted.resolve("password"), " \n");
 
@@ -317,7 +317,7 @@ class GitOverHttpTest {
         }
     }
 
-    /** The files as the daemon names them, whether they exist or not. */
+    /** The credential paths that the daemon configures, whether or not the files exist. */
     private static GitSettings.Files all(Path mounted) {
         return new GitSettings.Files(
                 Optional.of(mounted.resolve("username")),
@@ -341,7 +341,7 @@ class GitOverHttpTest {
         return settings(url, files, PLENTY);
     }
 
-    private GitSettings hurried(String url) {
+    private GitSettings withShortTimeout(String url) {
         return settings(url, GitSettings.Files.none(), TIMEOUT);
     }
 
@@ -358,7 +358,7 @@ class GitOverHttpTest {
         return catchThrowableOfType(ExplainedException.class, () -> fetch(repository));
     }
 
-    private static void assertNoFetchGoesOn() {
+    private static void assertNoFetchIsRunning() {
         Polling.within(Duration.ofSeconds(20)).alias("no thread fetches").until(() -> !fetching());
     }
 
@@ -367,7 +367,7 @@ class GitOverHttpTest {
                 .anyMatch(thread -> thread.getName().equals("git-fetch"));
     }
 
-    /** The kernel accepts as many connections as the queue holds; a further one stays in its handshake. */
+    /** Fills the accept queue, so that the next connection stays in its handshake. */
     private static List<Socket> fillQueue(ServerSocket server) {
         List<Socket> waiting = new ArrayList<>();
         try {

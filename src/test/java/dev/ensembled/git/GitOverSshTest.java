@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Fetches over SSH from a real server. */
+/** Tests fetching over SSH from a real server. */
 @Timeout(60)
 @Tag("integration")
 class GitOverSshTest {
@@ -64,7 +64,7 @@ class GitOverSshTest {
     }
 
     @Test
-    void aRepositoryWithSha256IdsIsNamed() throws Exception {
+    void repositoryWithSha256IdsIsReported() throws Exception {
         Path other = directory.resolve("sha256.git");
         GitCommand.git(directory, "init", "-q", "--object-format=sha256", "work");
         Files.writeString(directory.resolve("work/kafka.yaml"), "a: 1");
@@ -104,7 +104,7 @@ class GitOverSshTest {
     }
 
     @Test
-    void aKeyWhosePassphraseIsNotConfiguredIsRefused() throws Exception {
+    void encryptedKeyWithoutPassphraseIsRejected() throws Exception {
         KeyPair key = key();
         server.allow(key.getPublic());
         Path file = GitSshServer.write(key, directory.resolve("key"), "open sesame");
@@ -123,7 +123,7 @@ class GitOverSshTest {
                 "PuTTY-User-Key-File-3: ssh-ed25519              | PuTTY",
                 "-----BEGIN OPENSSH PRIVATE KEY-----\\nb3BlbnNzaA | damaged or of an unsupported type",
             })
-    void aFileThatHoldsNoKeyIsNamedAsWhatItIs(String content, String words) throws Exception {
+    void fileWithoutAPrivateKeyIsDescribed(String content, String words) throws Exception {
         Path file = Files.writeString(directory.resolve("key"), content.replace("\\n", "\n"));
 
         ExplainedException failure = failure(new GitRepository(settings(file, Optional.empty())));
@@ -133,7 +133,7 @@ class GitOverSshTest {
     }
 
     @Test
-    void aKeyThatIsCutOffIsNamed() throws Exception {
+    void truncatedKeyIsReported() throws Exception {
         Path file = GitSshServer.write(key(), directory.resolve("key"), null);
         String whole = Files.readString(file);
         Files.writeString(file, whole.substring(0, whole.length() / 2) + "\n-----END OPENSSH PRIVATE KEY-----\n");
@@ -142,7 +142,7 @@ class GitOverSshTest {
     }
 
     @Test
-    void aWrongPassphraseIsNamedAndNotShown() throws Exception {
+    void wrongPassphraseIsReportedAndNotShown() throws Exception {
         Path file = GitSshServer.write(key(), directory.resolve("key"), "open sesame");
         Path passphrase = Files.writeString(directory.resolve("passphrase"), "open poppy");
 
@@ -177,7 +177,7 @@ class GitOverSshTest {
     }
 
     @Test
-    void aServerOfAnotherProtocolIsNamed() throws Exception {
+    void nonSshServerIsReported() throws Exception {
         Path file = GitSshServer.write(key(), directory.resolve("key"), null);
         try (GitHttpServer http = GitHttpServer.http(directory)) {
             GitSettings settings = settings(file, Optional.empty());
@@ -195,7 +195,7 @@ class GitOverSshTest {
     }
 
     @Test
-    void aKeyThatTheServerDoesNotKnowIsRefusedAndARotatedOneIsUsed() throws Exception {
+    void unauthorizedKeyIsRejectedAndRotatedKeyIsUsed() throws Exception {
         KeyPair key = key();
         server.allow(key.getPublic());
         Path file = GitSshServer.write(key(), directory.resolve("key"), null);
@@ -209,7 +209,7 @@ class GitOverSshTest {
     }
 
     @Test
-    void aServerThatHangsIsGivenUpAtTheDeadline() throws Exception {
+    void hangingServerTimesOut() throws Exception {
         KeyPair key = key();
         server.allow(key.getPublic());
         server.hang();

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Fetches over {@code file:} from real repositories. */
+/** Tests fetching from real repositories through {@code file:} URLs. */
 @Tag("integration")
 class GitRepositoryTest {
     @TempDir
@@ -89,7 +89,7 @@ class GitRepositoryTest {
     }
 
     @Test
-    void pushOfTheGitCommandLineIsSeen() throws Exception {
+    void pushByTheGitCliIsSeen() throws Exception {
         repo.write("kafka.yaml", "a: 1").commit("First");
         GitRepository repository = repository("", "main");
         fetch(repository);
@@ -118,7 +118,7 @@ class GitRepositoryTest {
     }
 
     @Test
-    void aVanishedBranchNamesTheBranchesThatExist() throws Exception {
+    void deletedBranchErrorListsExistingBranches() throws Exception {
         repo.write("kafka.yaml", "a: 1").commit("First");
         repo.commit("develop", "First", true);
         GitRepository repository = repository("", "main");
@@ -132,12 +132,12 @@ class GitRepositoryTest {
     }
 
     @Test
-    void aRepositoryWithoutCommitsSaysSo() {
+    void emptyRepositoryIsReported() {
         assertThat(failure(repository("", "main"))).hasMessageContaining("the repository has no branches");
     }
 
     @Test
-    void aRepositoryThatIsNotThereSaysSo() {
+    void missingRepositoryIsReported() {
         GitSettings settings = settings("file://" + directory.resolve("nowhere.git"), "", "main");
 
         assertThat(failure(new GitRepository(settings)))
@@ -146,7 +146,7 @@ class GitRepositoryTest {
     }
 
     @Test
-    void aMissingPathIsAnError() throws Exception {
+    void missingPathIsAnError() throws Exception {
         String commit = repo.write("kafka.yaml", "a: 1").commit("First");
 
         ExplainedException failure = failure(repository("prod", "main"));
@@ -156,14 +156,14 @@ class GitRepositoryTest {
     }
 
     @Test
-    void aPathThatIsASymbolicLinkIsAnError() throws Exception {
+    void pathThatIsASymbolicLinkIsAnError() throws Exception {
         repo.write("real/kafka.yaml", "a: 1").link("prod", "real").commit("First");
 
         assertThat(failure(repository("prod", "main"))).hasMessageContaining("is a symbolic link");
     }
 
     @Test
-    void anEmptiedRepositoryHasNoFiles() throws Exception {
+    void emptiedRepositoryHasNoFiles() throws Exception {
         repo.write("kafka.yaml", "a: 1").commit("First");
         GitRepository repository = repository("", "main");
         fetch(repository);
@@ -173,7 +173,7 @@ class GitRepositoryTest {
     }
 
     @Test
-    void linksSubmodulesLargeFilesAndOtherEncodingsAreRefused() throws Exception {
+    void linksSubmodulesLargeFilesAndOtherEncodingsAreRejected() throws Exception {
         byte[] latin1 = "name: Jürgen".getBytes(StandardCharsets.ISO_8859_1);
         repo.link("link.yaml", "/etc/passwd")
                 .submodule("module.yaml")
@@ -195,7 +195,7 @@ class GitRepositoryTest {
     }
 
     @Test
-    void unreadFilesThatNameOurKindAreKnown() throws Exception {
+    void unreadFilesThatDeclareAnEnsembleAreRecognized() throws Exception {
         String ours = "apiVersion: ensembled.dev/v1beta1\nkind: ZooKeeperEnsemble\n";
         repo.write("base/kafka.txt", ours)
                 .link("specs/link.yaml", "../base/kafka.txt")
@@ -254,7 +254,7 @@ class GitRepositoryTest {
     }
 
     @Test
-    void aFetchThatCannotBeEndedIsReportedAndNotStartedTwice() throws Exception {
+    void stuckFetchIsReportedAndNotStartedTwice() throws Exception {
         repo.write("kafka.yaml", "a: 1").commit("First");
         Path head = repo.directory().resolve("HEAD");
         Path aside = Files.move(head, repo.directory().resolve("aside"));
@@ -274,7 +274,7 @@ class GitRepositoryTest {
     }
 
     @Test
-    void gitConfigurationOfTheMachineAndTheUserIsIgnored() {
+    void systemAndUserGitConfigurationIsIgnored() {
         repository("", "main");
 
         SystemReader reader = SystemReader.getInstance();

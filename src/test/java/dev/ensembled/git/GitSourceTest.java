@@ -39,8 +39,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * From a push to the store, with a real repository and a store in memory. A line {@code NAME VOTERS [Delete]} in a file
- * is an ensemble, any other line is a violation.
+ * Tests the path from a push to the store, with a real repository and an in-memory store. A line {@code NAME VOTERS
+ * [Delete]} in a file defines an ensemble; any other line is a violation.
  */
 @Timeout(60)
 @Tag("integration")
@@ -68,7 +68,7 @@ class GitSourceTest {
     }
 
     @Test
-    void forcePushChangesNothingAlsoAfterARestart() {
+    void forcePushChangesNothingEvenAfterARestart() {
         String first = repo.write("kafka.yaml", "kafka 3").commit("First");
         String second = repo.write("kafka.yaml", "kafka 5").commit("Second");
         start();
@@ -96,7 +96,7 @@ class GitSourceTest {
     }
 
     @Test
-    void commitIsOnRecordBeforeTheStoreChanges() {
+    void commitIsRecordedBeforeTheStoreChanges() {
         String first = repo.write("kafka.yaml", "kafka 3").commit("First");
         start();
         store.goDown();
@@ -117,7 +117,7 @@ class GitSourceTest {
     }
 
     @Test
-    void commitThatCannotBePutOnRecordIsNotAcceptedUntilItCan() {
+    void commitIsNotAcceptedUntilItCanBeRecorded() {
         String first = repo.write("kafka.yaml", "kafka 3").commit("First");
         start();
         record.breakWrites(true);
@@ -127,7 +127,7 @@ class GitSourceTest {
 
         await(state -> state.fetchFailure().isPresent());
         assertThat(source.state().fetchFailure().orElseThrow().what())
-                .contains(second, "cannot be put on record", "no space left");
+                .contains(second, "cannot be recorded", "no space left");
         assertThat(source.state().commit().orElseThrow().id()).isEqualTo(first);
         record.breakWrites(false);
         awaitCommit(second);
@@ -135,7 +135,7 @@ class GitSourceTest {
     }
 
     @Test
-    void aPushReachesTheStoreWithItsCommitAndPath() {
+    void pushReachesTheStoreWithItsCommitAndPath() {
         String first =
                 repo.write("kafka.yaml", "kafka 3").write("solr.yaml", "solr 3").commit("First");
         source.start();
@@ -155,12 +155,12 @@ class GitSourceTest {
     void slowParseKeepsTheHeartbeatAndIsReported() {
         AtomicBoolean slow = new AtomicBoolean(true);
         source.close();
-        source = source(repo.url(), (files, goOn) -> {
+        source = source(repo.url(), (files, shouldContinue) -> {
             if (!slow.get()) {
                 return new CommitReader.Complete(parse(files));
             }
             Instant before = source.lastHeartbeat();
-            assertThat(goOn.getAsBoolean()).isTrue();
+            assertThat(shouldContinue.getAsBoolean()).isTrue();
             assertThat(source.lastHeartbeat()).isAfter(before);
             return new CommitReader.Interrupted();
         });
@@ -179,7 +179,7 @@ class GitSourceTest {
     @Test
     void tooManyEnsemblesAreReportedAndChangeNothing() {
         source.close();
-        source = source(repo.url(), (files, goOn) -> new CommitReader.TooLarge("more than 2000 ensembles"));
+        source = source(repo.url(), (files, shouldContinue) -> new CommitReader.TooLarge("more than 2000 ensembles"));
         repo.write("kafka.yaml", "kafka 3").commit("First");
 
         source.start();
@@ -211,7 +211,7 @@ class GitSourceTest {
     }
 
     @Test
-    void anInvalidFileHoldsItsOwnEnsembleOnly() {
+    void invalidFileHoldsOnlyItsOwnEnsemble() {
         repo.write("kafka.yaml", "kafka 3").write("solr.yaml", "solr 3").commit("First");
         start();
         String bad =
@@ -226,8 +226,8 @@ class GitSourceTest {
     }
 
     @Test
-    void aSpecThatTheStoreRefusesHoldsItsOwnEnsembleOnlyAndSaysWhy() {
-        // Given two ensembles, one of which the store refuses to change
+    void specRejectedByTheStoreHoldsOnlyItsOwnEnsemble() {
+        // Given two ensembles, and a store that rejects changes to one of them
         String first =
                 repo.write("kafka.yaml", "kafka 3").write("solr.yaml", "solr 3").commit("First");
         start();
@@ -237,14 +237,14 @@ class GitSourceTest {
                 repo.write("kafka.yaml", "kafka 5").write("solr.yaml", "solr 5").commit("Second");
         source.fetchNow();
         awaitCommit(second);
-        // Then that one stays at its commit, and reports why; the other one follows
+        // Then the rejected ensemble stays at its commit and reports why, while the other is updated
         SourceStatus held = store.source("kafka").orElseThrow();
         assertThat(held.state()).isEqualTo("Held");
         assertThat(held.commit()).isEqualTo(first);
         assertThat(held.message()).contains("kafka.yaml", "volumes cannot shrink");
         assertThat(store.get(id("kafka")).orElseThrow().spec().voters()).isEqualTo(3);
         assertThat(store.get(id("solr")).orElseThrow().spec().voters()).isEqualTo(5);
-        // When the file has its old content, then the ensemble is synced again
+        // When the file is reverted, then the ensemble is synced again
         String third = repo.write("kafka.yaml", "kafka 3").commit("Third");
         source.fetchNow();
         await(state -> state.commit().filter(one -> one.id().equals(third)).isPresent());
@@ -255,7 +255,7 @@ class GitSourceTest {
     }
 
     @Test
-    void aRemovedFileOrphansOrRemovesAsItsSpecSaid() {
+    void removedFileFollowsTheDeletionPolicy() {
         repo.write("keep.yaml", "keep 3")
                 .write("drop.yaml", "drop 3 Delete")
                 .write("rest.yaml", "rest 3")
@@ -275,7 +275,7 @@ class GitSourceTest {
     }
 
     @Test
-    void anEmptiedRepositoryRemovesNothing() {
+    void emptiedRepositoryRemovesNothing() {
         repo.write("drop.yaml", "drop 3 Delete").commit("First");
         start();
         String emptied = repo.delete("drop.yaml").commit("Empty");
@@ -287,7 +287,7 @@ class GitSourceTest {
     }
 
     @Test
-    void aVanishedBranchChangesNothingAndSaysSinceWhen() throws IOException {
+    void deletedBranchChangesNothingAndReportsFirstFailureTime() throws IOException {
         String commit = repo.write("kafka.yaml", "kafka 3").commit("First");
         start();
         repo.deleteBranch("main");
@@ -310,7 +310,7 @@ class GitSourceTest {
     }
 
     @Test
-    void anEditedOrDeletedResourceIsPutBackWhileGitIsAway() throws IOException {
+    void editedOrDeletedResourceIsRestoredWhileGitIsUnavailable() throws IOException {
         repo.write("kafka.yaml", "kafka 3").write("solr.yaml", "solr 3").commit("First");
         start();
         repo.deleteBranch("main");
@@ -324,14 +324,14 @@ class GitSourceTest {
     }
 
     @Test
-    void aResyncOfASettledStoreWritesNothing() {
+    void resyncOfASettledStoreWritesNothing() {
         repo.write("kafka.yaml", "kafka 3").commit("First");
         start();
         long fetched = source.fetches().successful();
 
         source.resync();
         source.fetchNow();
-        // The store is compared before the fetch that was requested with it
+        // The resync runs before the fetch that was requested with it.
         awaitStore(() -> source.fetches().successful() > fetched);
 
         assertThat(store.writes()).containsExactly("accept ns/kafka");
@@ -359,7 +359,7 @@ class GitSourceTest {
     }
 
     @Test
-    void aStoreThatIsDownIsReportedAndTriedAgain() {
+    void storeOutageIsReportedAndRetried() {
         store.goDown();
         repo.write("kafka.yaml", "kafka 3").commit("First");
         source.start();
@@ -373,7 +373,7 @@ class GitSourceTest {
     }
 
     @Test
-    void aParserThatBreaksIsReportedAndTheLoopGoesOn() {
+    void parserCrashIsReportedAndTheLoopContinues() {
         source.close();
         AtomicBoolean broken = new AtomicBoolean(true);
         source = source(repo.url(), files -> {
@@ -397,7 +397,7 @@ class GitSourceTest {
     @Test
     void hangingServerStopsNeitherTheHeartbeatNorTheShutdown() throws Exception {
         source.close();
-        Set<Thread> ofOthers = Thread.getAllStackTraces().keySet();
+        Set<Thread> existingThreads = Thread.getAllStackTraces().keySet();
         repo.write("kafka.yaml", "kafka 3").commit("First");
         try (GitHttpServer server = GitHttpServer.http(directory)) {
             server.behave(GitHttpServer.Behaviour.HANG_BEFORE_HEADERS);
@@ -410,7 +410,7 @@ class GitSourceTest {
             source.close();
 
             assertThat(Thread.getAllStackTraces().keySet())
-                    .filteredOn(thread -> !ofOthers.contains(thread))
+                    .filteredOn(thread -> !existingThreads.contains(thread))
                     .extracting(Thread::getName)
                     .noneMatch(name -> name.startsWith("git-source"));
         }
@@ -437,7 +437,7 @@ class GitSourceTest {
     }
 
     private GitSource source(String url, Function<List<SourceFile>, ParsedCommit> reader) {
-        return source(url, (files, goOn) -> new CommitReader.Complete(reader.apply(files)));
+        return source(url, (files, shouldContinue) -> new CommitReader.Complete(reader.apply(files)));
     }
 
     private GitSource source(String url, GitSource.Parser parser) {

@@ -23,7 +23,7 @@ import org.eclipse.jgit.lib.Repository;
 import org.eclipse.jgit.storage.file.FileRepositoryBuilder;
 import org.eclipse.jgit.transport.UploadPack;
 
-/** Serves one repository over SSH, to one key. */
+/** Serves one repository over SSH, and accepts one client key. */
 final class GitSshServer implements AutoCloseable {
     private final SshServer server = SshServer.setUpDefaultServer();
     private final KeyPair hostKey;
@@ -48,7 +48,7 @@ final class GitSshServer implements AutoCloseable {
         allowed = key;
     }
 
-    /** Answers with Git itself from now on. */
+    /** Serves later requests with the real {@code git}. */
     void serveByGit() {
         byGit = true;
     }
@@ -79,7 +79,7 @@ final class GitSshServer implements AutoCloseable {
         return PublicKeyEntry.toString(key);
     }
 
-    /** Presents a certificate of this authority for the given name from now on. */
+    /** From now on, presents a certificate for the given name, signed by this CA. */
     void certify(KeyPair authority, String name, Instant until) throws Exception {
         OpenSshCertificate certificate = OpenSshCertificateBuilder.hostCertificate()
                 .publicKey(hostKey.getPublic())

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A branch may not go back behind the last accepted commit, which is on record. */
+/** Checks that a branch cannot go back behind the last accepted commit. */
 @Timeout(120)
 @Tag("integration")
 class HistoryTest {
@@ -59,7 +59,7 @@ class HistoryTest {
     /** Over HTTP, the history of twenty commits is transferred in two steps. */
     @ParameterizedTest
     @EnumSource
-    void descendantIsAcceptedAndARewrittenHistoryIsRefused(Access access) throws Exception {
+    void descendantIsAcceptedAndARewrittenHistoryIsRejected(Access access) throws Exception {
         List<String> commits = push(3);
         GitRepository repository = repository(access);
         accept(repository);
@@ -87,7 +87,7 @@ class HistoryTest {
     }
 
     @Test
-    void forcePushIsRefusedAndARestartCannotGoBack() throws Exception {
+    void forcePushIsRejectedAndARestartCannotGoBack() throws Exception {
         List<String> commits = push(5);
         GitRepository repository = repository(Access.FILTERS);
         accept(repository);
@@ -110,7 +110,7 @@ class HistoryTest {
     }
 
     @Test
-    void unrelatedHistoryIsRefused() throws Exception {
+    void unrelatedHistoryIsRejected() throws Exception {
         String first = repo.write("kafka.yaml", "a: 1").commit("First");
         GitRepository repository = repository(Access.IN_PLACE);
         accept(repository);
@@ -166,7 +166,7 @@ class HistoryTest {
     }
 
     @Test
-    void rewriteIsAcceptedIfItIsAllowedAndGoesOnRecord() throws Exception {
+    void allowedRewriteIsAcceptedAndRecorded() throws Exception {
         List<String> commits = push(3);
         accept(repository(Access.IN_PLACE));
         repo.force("main", commits.get(0));
@@ -200,9 +200,9 @@ class HistoryTest {
         repo.force("main", commits.get(0));
         record.breakWrites(true);
         assertThat(catchThrowableOfType(ExplainedException.class, () -> accept(repository)))
-                .hasMessageContaining("cannot be put on record");
+                .hasMessageContaining("cannot be recorded");
         record.breakWrites(false);
-        // Another daemon has accepted the newer commit meanwhile
+        // Another daemon has accepted the newer commit in the meantime.
         repo.force("main", commits.get(1));
         accept(repository(Access.IN_PLACE));
         repo.force("main", commits.get(0));
@@ -212,7 +212,7 @@ class HistoryTest {
     }
 
     @Test
-    void recordThatCannotBeReadRefusesEveryNewCommit() throws Exception {
+    void unreadableRecordRejectsEveryNewCommit() throws Exception {
         push(1);
         GitRepository repository = repository(Access.IN_PLACE);
         String first = accept(repository);
@@ -246,7 +246,7 @@ class HistoryTest {
     }
 
     @Test
-    void pushOfOneCommitTransfersNoHistoryAndARefusalIsNotRequestedAgain() throws Exception {
+    void singleCommitPushNeedsNoHistoryAndRejectionIsCached() throws Exception {
         List<String> commits = push(30);
         GitRepository repository = repository(Access.FILTERS);
         accept(repository);
@@ -265,7 +265,7 @@ class HistoryTest {
     }
 
     @Test
-    void shallowRepositoryInPlaceSaysThatItLacksHistory() throws Exception {
+    void shallowLocalRepositoryReportsMissingHistory() throws Exception {
         push(1);
         String accepted = accept(repository(Access.IN_PLACE));
         push(5);

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which servers are trusted over SSH according to the known_hosts file, with a real server. */
+/** Tests host key verification against known_hosts, with a real SSH server. */
 @Timeout(60)
 @Tag("integration")
 class HostKeysTest {
@@ -60,8 +60,8 @@ class HostKeysTest {
     }
 
     @Test
-    void anUnknownServerIsRefusedWithItsFingerprint() throws Exception {
-        knows("# nothing but a comment");
+    void unknownServerIsRejectedWithItsFingerprint() throws Exception {
+        writeKnownHosts("# nothing but a comment");
 
         ExplainedException failure = failure();
 
@@ -76,33 +76,33 @@ class HostKeysTest {
     }
 
     @Test
-    void aServerThatIsKnownAtAnotherPortOnlyIsUnknown() throws Exception {
-        knows("[127.0.0.1]:1 " + GitSshServer.line(server.hostKey()));
+    void serverKnownOnlyOnADifferentPortIsUnknown() throws Exception {
+        writeKnownHosts("[127.0.0.1]:1 " + GitSshServer.line(server.hostKey()));
 
         assertThat(failure()).hasMessageContaining("is unknown");
         assertThat(failure().toDo()).contains("names the host as " + server.label());
     }
 
-    /** As OpenSSH does it, if it has no key of this type for the port. */
+    /** As in OpenSSH, unless there is a key of the same type for the port. */
     @Test
-    void aLineWithoutAPortIsEnough() throws Exception {
+    void lineWithoutAPortIsEnough() throws Exception {
         String line = "127.0.0.1 " + GitSshServer.line(server.hostKey());
-        knows(line);
+        writeKnownHosts(line);
         assertThat(fetch().files()).hasSize(1);
 
-        knows(line, server.label() + " " + GitSshServer.line(pair().getPublic()));
+        writeKnownHosts(line, server.label() + " " + GitSshServer.line(pair().getPublic()));
         assertThat(failure()).hasMessageStartingWith("WARNING");
 
         KeyPair authority = pair();
         server.certify(authority, "127.0.0.1", Instant.now().plusSeconds(3600));
-        knows("@cert-authority 127.0.0.* " + GitSshServer.line(authority.getPublic()));
+        writeKnownHosts("@cert-authority 127.0.0.* " + GitSshServer.line(authority.getPublic()));
         assertThat(fetch().files()).hasSize(1);
     }
 
     @Test
     void changedHostKeyIsAWarningWithoutAdviceToAddIt() throws Exception {
         PublicKey onRecord = pair().getPublic();
-        knows(server.label() + " " + GitSshServer.line(onRecord));
+        writeKnownHosts(server.label() + " " + GitSshServer.line(onRecord));
 
         ExplainedException failure = failure();
 
@@ -115,8 +115,8 @@ class HostKeysTest {
     }
 
     @Test
-    void hostKeyOfAnotherTypeThanRecordedIsAWarningToo() throws Exception {
-        knows(server.label() + " "
+    void hostKeyOfADifferentTypeIsAlsoAWarning() throws Exception {
+        writeKnownHosts(server.label() + " "
                 + GitSshServer.line(KeyUtils.generateKeyPair("ssh-rsa", 2048).getPublic()));
 
         assertThat(failure()).hasMessageStartingWith("WARNING").hasMessageContaining("has ssh-rsa");
@@ -124,7 +124,7 @@ class HostKeysTest {
 
     @Test
     void anyOfSeveralRecordedKeysIsEnough() throws Exception {
-        knows(
+        writeKnownHosts(
                 server.label() + " " + GitSshServer.line(pair().getPublic()),
                 "other," + server.label() + " " + GitSshServer.line(server.hostKey()) + " a comment");
 
@@ -133,10 +133,10 @@ class HostKeysTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "*", "127.0.0.1", "127.0.0.*,other"})
-    void aRevokedKeyIsRefusedAlsoWhereAnotherLineHasIt(String pattern) throws Exception {
+    void revokedKeyIsRejectedEvenIfAnotherLineAllowsIt(String pattern) throws Exception {
         String line = GitSshServer.line(server.hostKey());
         String hosts = pattern.isEmpty() ? server.label() : pattern;
-        knows(server.label() + " " + line, "@revoked " + hosts + " " + line);
+        writeKnownHosts(server.label() + " " + line, "@revoked " + hosts + " " + line);
 
         ExplainedException failure = failure();
 
@@ -150,52 +150,52 @@ class HostKeysTest {
     void unrelatedRevokedKeyDoesNotMatter() throws Exception {
         String line = GitSshServer.line(server.hostKey());
         String other = GitSshServer.line(pair().getPublic());
-        knows("@revoked other " + line, "@revoked * " + other, server.label() + " " + line);
+        writeKnownHosts("@revoked other " + line, "@revoked * " + other, server.label() + " " + line);
 
         assertThat(fetch().files()).hasSize(1);
     }
 
     @Test
-    void aHashedNameIsUnderstood() throws Exception {
-        knows(hashed(server.label()) + " " + GitSshServer.line(server.hostKey()));
+    void hashedHostNameIsSupported() throws Exception {
+        writeKnownHosts(hashed(server.label()) + " " + GitSshServer.line(server.hostKey()));
         assertThat(fetch().files()).hasSize(1);
 
-        knows(hashed(server.label()) + " " + GitSshServer.line(pair().getPublic()));
+        writeKnownHosts(hashed(server.label()) + " " + GitSshServer.line(pair().getPublic()));
         assertThat(failure()).hasMessageStartingWith("WARNING");
     }
 
     @Test
-    void unreadableLineIsNamedAndNotSkipped() throws Exception {
-        knows(server.label() + " " + GitSshServer.line(server.hostKey()), "@revoked nonsense");
+    void unreadableLineIsReportedAndNotSkipped() throws Exception {
+        writeKnownHosts(server.label() + " " + GitSshServer.line(server.hostKey()), "@revoked nonsense");
 
         assertThat(failure()).hasMessageContaining("has an invalid line 2");
     }
 
     @Test
-    void aCertificateOfATrustedAuthorityIsBelieved() throws Exception {
+    void certificateFromATrustedCaIsAccepted() throws Exception {
         KeyPair authority = pair();
         server.certify(authority, "127.0.0.1", Instant.now().plusSeconds(3600));
-        knows("@cert-authority " + server.label() + " " + GitSshServer.line(authority.getPublic()));
+        writeKnownHosts("@cert-authority " + server.label() + " " + GitSshServer.line(authority.getPublic()));
 
         assertThat(fetch().files()).hasSize(1);
     }
 
     @Test
-    void aCertificateOfAnotherAuthorityOrOfARevokedOneIsNot() throws Exception {
+    void certificateFromAnUntrustedOrRevokedCaIsRejected() throws Exception {
         KeyPair authority = pair();
         server.certify(authority, "127.0.0.1", Instant.now().plusSeconds(3600));
-        knows("@cert-authority " + server.label() + " " + GitSshServer.line(pair().getPublic()));
+        writeKnownHosts("@cert-authority " + server.label() + " " + GitSshServer.line(pair().getPublic()));
         assertThat(failure()).hasMessageContaining("trusts only a certificate authority");
 
         String line = server.label() + " " + GitSshServer.line(authority.getPublic());
-        knows("@cert-authority " + line, "@revoked " + line);
+        writeKnownHosts("@cert-authority " + line, "@revoked " + line);
         assertThat(failure()).hasMessageContaining("is marked as @revoked");
     }
 
     @Test
-    void aCertificateThatExpiredOrIsForAnotherNameIsNot() throws Exception {
+    void expiredCertificateOrWrongNameIsRejected() throws Exception {
         KeyPair authority = pair();
-        knows("@cert-authority " + server.label() + " " + GitSshServer.line(authority.getPublic()));
+        writeKnownHosts("@cert-authority " + server.label() + " " + GitSshServer.line(authority.getPublic()));
 
         server.certify(authority, "127.0.0.1", Instant.now().minusSeconds(60));
         assertThat(failure()).as("expired").isNotNull();
@@ -205,8 +205,8 @@ class HostKeysTest {
     }
 
     @Test
-    void theKeyOfAnAuthorityIsNoKeyOfAServer() throws Exception {
-        knows("@cert-authority " + server.label() + " " + GitSshServer.line(server.hostKey()));
+    void caKeyIsNotAcceptedAsAHostKey() throws Exception {
+        writeKnownHosts("@cert-authority " + server.label() + " " + GitSshServer.line(server.hostKey()));
 
         assertThat(failure()).hasMessageContaining("is unknown");
     }
@@ -224,7 +224,7 @@ class HostKeysTest {
         return KeyUtils.generateKeyPair(KeyPairProvider.ECDSA_SHA2_NISTP256, 256);
     }
 
-    private void knows(String... lines) throws IOException {
+    private void writeKnownHosts(String... lines) throws IOException {
         Files.writeString(knownHosts, String.join("\n", lines) + "\n");
     }
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The clone of the branch on the disk, which may be lost or damaged at any time. */
+/** Tests the on-disk clone, which may be lost or damaged at any time. */
 @Tag("integration")
 class LocalCloneTest {
     @TempDir
@@ -56,7 +56,7 @@ class LocalCloneTest {
     }
 
     @Test
-    void cloneOfAnEarlierProcessIsUsed() throws Exception {
+    void cloneFromAnEarlierProcessIsReused() throws Exception {
         String commit = repo.write("kafka.yaml", "a: 1").commit("First");
         fetch(repository());
         Path pack = onlyPack();
@@ -106,7 +106,7 @@ class LocalCloneTest {
     }
 
     @Test
-    void directoryThatIsNoCloneIsReplaced() throws Exception {
+    void invalidCloneDirectoryIsReplaced() throws Exception {
         repo.write("kafka.yaml", "a: 1").commit("First");
         Files.createDirectories(directory.resolve("cache"));
         Files.writeString(directory.resolve("cache/clone.git"), "a file");
@@ -115,7 +115,7 @@ class LocalCloneTest {
     }
 
     @Test
-    void theCloneOfAnotherPathIsNotUsed() throws Exception {
+    void cloneForADifferentPathIsNotUsed() throws Exception {
         repo.write("a/kafka.yaml", "a: 1").write("b/kafka.yaml", "b: 1").commit("First");
         fetch(repository("a"));
 

@@ -88,7 +88,7 @@ final class MemoryStore extends StubStore {
         broken.add(id);
     }
 
-    /** Refuses every spec for this ensemble from now on, with this reason. */
+    /** Rejects all later specs for this ensemble with the given reason. */
     synchronized void refuse(EnsembleId id, String why) {
         refusals.put(id, why);
     }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Fetches from a server that requires a client certificate, with files that are mounted, rotated and damaged. */
+/** Tests fetching from a server that requires a client certificate, as the files are mounted, rotated and damaged. */
 @Timeout(120)
 @Tag("integration")
 class MutualTlsTest {
@@ -76,7 +76,7 @@ class MutualTlsTest {
     }
 
     @Test
-    void certificateIsUsedFromTheFetchAfterItAppears() throws Exception {
+    void newlyMountedCertificateIsUsedByTheNextFetch() throws Exception {
         assertThat(failure()).hasMessageContaining("may require a client certificate");
         assertThat(server.requests()).isZero();
 
@@ -98,7 +98,7 @@ class MutualTlsTest {
     }
 
     @Test
-    void alertOfTheServerIsExplained() throws Exception {
+    void tlsAlertIsExplained() throws Exception {
         try (SSLServerSocket alerting = (SSLServerSocket) authority
                 .trusting(own)
                 .context()

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Fetches over HTTPS through a proxy that requires credentials, from a server that requires others. */
+/** Tests fetching over HTTPS when the proxy and the server each require their own credentials. */
 @Timeout(120)
 @Tag("integration")
 class ProxyTest {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How a server that receives the credentials first can redirect them, between real servers. */
+/** Checks with real servers that redirects cannot leak credentials. */
 @Timeout(60)
 @Tag("integration")
 class RedirectsTest {
@@ -68,7 +68,7 @@ class RedirectsTest {
     }
 
     @Test
-    void aRedirectToPlainHttpIsNotFollowed() throws Exception {
+    void redirectToPlainHttpIsNotFollowed() throws Exception {
         try (GitHttpServer plain = GitHttpServer.http(directory)) {
             configured.redirectTo(plain.url("config.git") + "/info/refs?service=git-upload-pack");
 
@@ -78,7 +78,7 @@ class RedirectsTest {
     }
 
     @Test
-    void aRedirectToAnotherHostIsNotFollowed() throws Exception {
+    void redirectToAnotherHostIsNotFollowed() throws Exception {
         configured.redirectTo(
                 "https://localhost:" + configured.port() + "/config.git/info/refs?service=git-upload-pack");
         int before = configured.requests();
@@ -89,8 +89,8 @@ class RedirectsTest {
     }
 
     @Test
-    void aRedirectOfTheTransferItselfIsNotFollowed() throws Exception {
-        // The request for the newest commit is answered; the pack is redirected to another server.
+    void redirectOfThePackRequestIsNotFollowed() throws Exception {
+        // The ref listing succeeds, but the pack request is redirected to a different server.
         configured.close();
         configured = GitHttpServer.https(directory, certificate);
         configured.redirectPacksTo(other.url("config.git") + "/git-upload-pack");
@@ -121,7 +121,7 @@ class RedirectsTest {
     }
 
     @Test
-    void aRedirectThatCannotBeUnderstoodIsNotFollowed() throws Exception {
+    void malformedRedirectIsNotFollowed() throws Exception {
         configured.reply(302, Map.of("Location", "ht tp://" + TOKEN + "@[bad"), "");
 
         assertThat(failure())

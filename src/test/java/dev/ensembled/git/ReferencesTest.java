@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tags, ranges of versions and commits, in place and over HTTP. */
+/** Tests following tags, version ranges and commits, both locally and over HTTP. */
 @Timeout(60)
 @org.junit.jupiter.api.Tag("integration")
 class ReferencesTest {
@@ -151,7 +151,7 @@ class ReferencesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"IN_PLACE", "FILTERS"})
-    void tagOfSomethingElseThanACommitIsAnError(Access access) throws Exception {
+    void tagThatDoesNotPointToACommitIsAnError(Access access) throws Exception {
         push("a: 1");
         GitCommand.git(repo.directory(), "tag", "tree", "HEAD^{tree}");
 
@@ -189,14 +189,14 @@ class ReferencesTest {
     }
 
     @Test
-    void serverThatDoesNotAllowCommitsByIdIsNamedAsSuch() throws Exception {
+    void serverThatDisallowsFetchingByIdIsReported() throws Exception {
         String older = push("a: 1");
         String newest = repo.write("prod/kafka.yaml", "a: 2").rewrite("Rewritten");
         server.speakOnly("version=0");
 
         ExplainedException failure = failure(repository(Access.OLD_PROTOCOL, new FixedCommit(older)));
 
-        assertThat(failure).hasMessageContaining("does not allow to fetch commit " + older + " by its id");
+        assertThat(failure).hasMessageContaining("does not allow fetching commit " + older + " by its id");
         assertThat(failure.toDo()).contains("uploadpack.allowReachableSHA1InWant");
         assertThat(accept(repository(Access.OLD_PROTOCOL, new FixedCommit(newest)))
                         .commit())

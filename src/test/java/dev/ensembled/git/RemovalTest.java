@@ -55,8 +55,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * When an ensemble with {@code deletionPolicy: Delete} is removed and when it is not: with real repositories, the real
- * reader of specs and the store of the local platform.
+ * Tests when an ensemble with {@code deletionPolicy: Delete} is removed and when it is not. Uses real repositories, the
+ * real spec reader and the local platform's store.
  */
 @Timeout(60)
 @org.junit.jupiter.api.Tag("integration")
@@ -159,7 +159,7 @@ class RemovalTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("wrapped")
-    void ensembleInsideAnyWrapperIsHeldAndNamed(String what, String file, Consumer<ConfigRepo> change)
+    void ensembleInsideAnyWrapperIsHeldAndReported(String what, String file, Consumer<ConfigRepo> change)
             throws Exception {
         // Given
         repo.commit("First");
@@ -170,7 +170,7 @@ class RemovalTest {
         List<Violation> violations = probe();
         // Then
         assertThat(kafka()).isPresent();
-        assertThat(standing()).as(() -> kafka().toString()).isIn("Held", "Orphaned");
+        assertThat(sourceState()).as(() -> kafka().toString()).isIn("Held", "Orphaned");
         assertThat(violations).extracting(Violation::file).contains(file);
         assertThat(kafka().orElseThrow().source().orElseThrow().message()).contains(file);
     }
@@ -181,10 +181,10 @@ class RemovalTest {
         probe();
         repo.write(FILE, SPEC.replace("  voters", "\tvoters")).commit("Tabs");
         List<Violation> violations = probe();
-        assertThat(standing()).isEqualTo("Held");
+        assertThat(sourceState()).isEqualTo("Held");
 
         assertThat(probe()).as("the same commit, read again").isEqualTo(violations);
-        assertThat(standing()).isEqualTo("Held");
+        assertThat(sourceState()).isEqualTo("Held");
 
         repo.delete(FILE).commit("Remove");
         assertThat(probe()).isEmpty();
@@ -214,7 +214,7 @@ class RemovalTest {
         repo.commit(what);
 
         assertThat(probe()).isEmpty();
-        assertThat(standing()).isEqualTo("Synced");
+        assertThat(sourceState()).isEqualTo("Synced");
     }
 
     static Stream<Arguments> beside() {
@@ -236,7 +236,7 @@ class RemovalTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("beside")
-    void missingEnsembleIsRemovedWhateverElseExists(String what, String file, String text) throws Exception {
+    void missingEnsembleIsRemovedDespiteUnrelatedFiles(String what, String file, String text) throws Exception {
         repo.commit("First");
         probe();
 
@@ -247,22 +247,22 @@ class RemovalTest {
     }
 
     @Test
-    void anEmptiedFileLeavesAnOrphanWhoseRemovalWaits() throws Exception {
+    void emptiedFileLeavesAnOrphanWhoseRemovalWaits() throws Exception {
         repo.commit("First");
         probe();
 
         repo.write(FILE, "\n").commit("Empty");
         probe();
-        assertThat(standing()).isEqualTo("Orphaned");
+        assertThat(sourceState()).isEqualTo("Orphaned");
         assertThat(kafka().orElseThrow().source().orElseThrow().message()).contains("the file is empty");
 
         repo.delete(FILE).commit("Remove");
         probe();
-        assertThat(standing()).isEqualTo("RemovalPending");
+        assertThat(sourceState()).isEqualTo("RemovalPending");
     }
 
     @Test
-    void aCloneThatWasLostIsFetchedAgainBeforeAnythingIsRemoved() throws Exception {
+    void lostCloneIsFetchedAgainBeforeAnyRemoval() throws Exception {
         // Given an ensemble whose file is gone, while the partial clone is missing
         GitCommand.git(repo.directory(), "config", "uploadpack.allowFilter", "true");
         server = Optional.of(GitHttpServer.http(directory));
@@ -292,31 +292,31 @@ class RemovalTest {
         settle(first, repo.commit("First"));
         first.close();
         ConfigRepo other = repository("other");
-        // When another repository is followed that defines only one of the two ensembles
+        // When the source switches to a repository that defines only one of the two ensembles
         GitSource second = follow(other, "", "here");
         settle(second, other.write("solr.yaml", ensemble("solr")).commit("First"));
-        // Then that ensemble is synced, and the other one waits for a confirmation with the reason
-        assertThat(standing()).isEqualTo("RemovalPending");
+        // Then that ensemble is synced, and the other waits for confirmation and says why
+        assertThat(sourceState()).isEqualTo("RemovalPending");
         assertThat(kafka().orElseThrow().source().orElseThrow().message())
                 .contains("config?ref=main", "other?ref=main");
         assertThat(origin("solr")).endsWith("other?ref=main");
         second.close();
-        // When a branch, or a directory, of the first repository is followed that does not define it
+        // When the source switches to a branch or directory of the first repository that does not define the ensemble
         repo.write("dir/solr.yaml", ensemble("solr"))
                 .delete("solr.yaml")
                 .delete(FILE)
                 .commit("develop", "Other", true);
         settle(follow(repo, "", "develop", "here"), head("develop"));
-        assertThat(standing()).isEqualTo("RemovalPending");
+        assertThat(sourceState()).isEqualTo("RemovalPending");
         assertThat(kafka().orElseThrow().source().orElseThrow().message()).contains("?ref=develop");
         GitSource narrow = follow(repo, "dir", "develop", "here");
         settle(narrow, head("develop"));
         assertThat(kafka().orElseThrow().source().orElseThrow().message()).contains("//dir?ref=develop");
-        // When the first repository is followed again, then the ensemble is synced, after a restart too
+        // When the source switches back, then the ensemble is synced, even after a restart
         sources.forEach(GitSource::close);
         repo.write(FILE, SPEC).write("solr.yaml", ensemble("solr")).delete("dir/solr.yaml");
         settle(follow(repo, "", "here"), repo.commit("Back"));
-        assertThat(standing()).isEqualTo("Synced");
+        assertThat(sourceState()).isEqualTo("Synced");
     }
 
     static Stream<Function<String, Reference>> otherReferences() {
@@ -328,7 +328,7 @@ class RemovalTest {
                 commit -> new Branch("old"));
     }
 
-    /** The commit of the other reference has no such file, and the spec says that its ensemble is removed then. */
+    /** The new reference's commit lacks the file, whose deletion policy is Delete. */
     @ParameterizedTest
     @MethodSource("otherReferences")
     void changeOfTheReferenceRemovesNothing(Function<String, Reference> reference) throws IOException {
@@ -346,7 +346,7 @@ class RemovalTest {
 
         settle(after, without);
 
-        assertThat(standing()).isEqualTo("RemovalPending");
+        assertThat(sourceState()).isEqualTo("RemovalPending");
         assertThat(kafka().orElseThrow().source().orElseThrow().message()).contains("?ref=main");
         assertThat(record.id()).contains(without);
         other.close();
@@ -393,7 +393,7 @@ class RemovalTest {
                 source,
                 repo.write(kustomization, "patches: [{path: " + patch + "}]").commit("Use it as a patch"));
 
-        assertThat(standing()).isEqualTo("Held");
+        assertThat(sourceState()).isEqualTo("Held");
         assertThat(kafka().orElseThrow().source().orElseThrow().message())
                 .contains("this file is a patch of " + kustomization);
 
@@ -404,7 +404,7 @@ class RemovalTest {
                         .write("teams/rendered.yaml", SPEC)
                         .commit("Render"));
 
-        assertThat(standing()).isEqualTo("Synced");
+        assertThat(sourceState()).isEqualTo("Synced");
     }
 
     @Test
@@ -454,29 +454,29 @@ class RemovalTest {
                 repo.write(FILE, SPEC.replace("deletionPolicy: Delete", "deletionPolicy: Orphan"))
                         .commit("Keep"));
         settle(mine, repo.delete(FILE).commit("Hand over"));
-        // Then the second daemon takes it over without a person
+        // Then the second daemon takes the ensemble over without manual action
         await(theirs, () -> origin("kafka").endsWith("other?ref=main"));
-        assertThat(standing()).isEqualTo("Synced");
+        assertThat(sourceState()).isEqualTo("Synced");
         await(theirs, () -> theirs.state().violations().isEmpty());
         resync(mine);
-        assertThat(standing()).isEqualTo("Synced");
+        assertThat(sourceState()).isEqualTo("Synced");
     }
 
     @Test
     void ensembleMovesToAnotherSourceOfTheRepositoryInOneCommit() {
         TwoSources two = twoSources();
 
-        // When the former owner reads the commit before the new one does
+        // When the previous owner reads the commit before the new owner does
         String move = repo.delete(FILE).write("others/kafka.yaml", SPEC).commit("Move");
         settle(two.teams(), move);
 
         // Then the ensemble keeps running until the other source takes it over
-        assertThat(standing()).isEqualTo("Orphaned");
+        assertThat(sourceState()).isEqualTo("Orphaned");
         assertThat(kafka().orElseThrow().source().orElseThrow().message())
                 .contains("another source defines it (source others, others/kafka.yaml");
         settle(two.others(), move);
         assertThat(origin("kafka")).contains("//others?");
-        assertThat(standing()).isEqualTo("Synced");
+        assertThat(sourceState()).isEqualTo("Synced");
     }
 
     @ParameterizedTest
@@ -488,7 +488,7 @@ class RemovalTest {
                 two.teams(),
                 repo.delete(FILE).write("others/kafka.yaml", SPEC + mistake).commit("Move"));
 
-        assertThat(standing()).isEqualTo("Orphaned");
+        assertThat(sourceState()).isEqualTo("Orphaned");
     }
 
     @Test
@@ -510,7 +510,7 @@ class RemovalTest {
     }
 
     @Test
-    void namesakeInTheDirectoryOfAnotherSourceDelaysNoRemoval() {
+    void sameNameInAnotherSourceDoesNotDelayRemoval() {
         repo.write("others/kafka.yaml", SPEC.replace("namespace: prod", "namespace: staging"));
         TwoSources two = twoSources();
 
@@ -521,7 +521,7 @@ class RemovalTest {
 
     private record TwoSources(GitSource teams, GitSource others) {}
 
-    /** Two sources that follow a directory of the repository each, and have read its first commit. */
+    /** Returns two sources that follow different directories of the repository, and have read its first commit. */
     private TwoSources twoSources() {
         SharedDefinitions shared = new SharedDefinitions();
         TwoSources two = new TwoSources(beside("teams", "others", shared), beside("others", "teams", shared));
@@ -534,7 +534,7 @@ class RemovalTest {
         return two;
     }
 
-    /** Each source has the name of its directory. */
+    /** Creates a source that is named after its directory. */
     private GitSource beside(String name, String other, SharedDefinitions shared) {
         GitSettings settings = settings(repo.url(), name, "main", directory.resolve("cache-" + name));
         String elsewhere = settings(repo.url(), other, "main", directory).origin();
@@ -544,7 +544,7 @@ class RemovalTest {
                 Set.of(),
                 shared,
                 List.of(new SourceScope.Neighbor(other, other, specs)));
-        // By the real clock, a source fetches only when the test says so
+        // With the real clock, a source fetches only when the test triggers it.
         GitSource source = new GitSource(
                 settings, scope, AcceptedCommits.none(), new CommitReader(specs)::read, store, Clock.systemUTC());
         sources.add(source);
@@ -568,7 +568,7 @@ class RemovalTest {
         return store.get(KAFKA);
     }
 
-    private String standing() {
+    private String sourceState() {
         return kafka().orElseThrow().source().orElseThrow().state();
     }
 
@@ -639,7 +639,7 @@ class RemovalTest {
         await(source, () -> source.state().storedCommit().filter(commit::equals).isPresent());
     }
 
-    /** Has the source compare its commit with the store, which it does before the fetch that is requested with it. */
+    /** Resyncs and waits for completion, which a fetch requested at the same time signals. */
     private void resync(GitSource source) {
         long fetched = source.fetches().successful();
         source.resync();

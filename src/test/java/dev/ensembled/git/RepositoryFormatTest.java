@@ -18,10 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Real repositories that Git can read and ensembled cannot: the message of each names what cannot be read. */
+/** Tests repositories that Git can read but ensembled cannot. Each message must name the unsupported feature. */
 @Tag("integration")
 class RepositoryFormatTest {
-    /** Not deleted at once: JGit still measures the file system there, on its own thread. */
+    /** Not deleted immediately, because a JGit thread may still be measuring the file system there. */
     @TempDir(cleanup = CleanupMode.NEVER)
     Path directory;
 
@@ -33,7 +33,7 @@ class RepositoryFormatTest {
     }
 
     @Test
-    void aRepositoryWithSha256IdsOnDisk() throws Exception {
+    void sha256RepositoryOnDiskIsRejected() throws Exception {
         sha256();
 
         assertSha256(failure("file://" + directory.resolve("config.git")));
@@ -41,7 +41,7 @@ class RepositoryFormatTest {
 
     @ParameterizedTest
     @CsvSource({"version=0", "version=1", "version=2"})
-    void aRepositoryWithSha256IdsOverHttp(String protocol) throws Exception {
+    void sha256RepositoryOverHttpIsRejected(String protocol) throws Exception {
         sha256();
         try (GitHttpServer server = GitHttpServer.http(directory)) {
             server.speakOnly(protocol);
@@ -50,7 +50,7 @@ class RepositoryFormatTest {
     }
 
     @Test
-    void anUnknownExtensionAndAnUnknownVersion() throws Exception {
+    void unknownExtensionAndVersionAreRejected() throws Exception {
         Path repository = sha1();
         GitCommand.git(repository, "config", "core.repositoryFormatVersion", "1");
         GitCommand.git(repository, "config", "extensions.teleport", "yes");
@@ -66,7 +66,7 @@ class RepositoryFormatTest {
     }
 
     @Test
-    void aShallowCloneIsReadAndAPartialOneSaysWhatIsMissing() throws Exception {
+    void shallowCloneIsReadAndPartialCloneReportsMissingObjects() throws Exception {
         Path origin = sha1();
         GitCommand.git(origin, "config", "uploadpack.allowFilter", "true");
         GitCommand.git(directory, "clone", "-q", "--bare", "--depth=1", "file://" + origin, "shallow.git");
@@ -79,7 +79,7 @@ class RepositoryFormatTest {
     }
 
     @Test
-    void alternatesAreFollowedAndNamedIfMissing() throws Exception {
+    void alternatesAreFollowedAndReportedIfMissing() throws Exception {
         Path origin = sha1();
         GitCommand.git(directory, "clone", "-q", "--bare", "--shared", origin.toString(), "shared.git");
         assertThat(fetch("file://" + directory.resolve("shared.git")).files()).hasSize(1);
@@ -90,7 +90,7 @@ class RepositoryFormatTest {
     }
 
     @Test
-    void gitBundleIsRefusedAsADirectory() throws Exception {
+    void gitBundleIsRejected() throws Exception {
         Path origin = sha1();
         GitCommand.git(
                 origin,
@@ -104,7 +104,7 @@ class RepositoryFormatTest {
     }
 
     @Test
-    void aWorkingTreeIsReadToo() throws Exception {
+    void workingTreeIsReadToo() throws Exception {
         sha1();
 
         assertThat(fetch("file://" + work).files()).hasSize(1);

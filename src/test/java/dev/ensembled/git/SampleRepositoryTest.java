@@ -13,7 +13,7 @@ class SampleRepositoryTest {
     Path directory;
 
     @Test
-    void creationThatFailsIsRepeated() throws Exception {
+    void failedCreationCanBeRetried() throws Exception {
         Path sample = Files.createDirectories(directory.resolve("sample"));
         Files.writeString(sample.resolve("kafka.yaml"), "spec: {}\n");
         Path forbidden = Files.writeString(sample.resolve(".git"), "Git refuses this name\n");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How much is transferred, from servers that allow filters and from servers that do not. */
+/** Checks how much is transferred from servers with and without filter support. */
 @Tag("integration")
 class ShallowFetchTest {
     private static final int LARGE = 5 * 1024 * 1024;
@@ -44,7 +44,7 @@ class ShallowFetchTest {
     }
 
     @Test
-    void filesOutsideOfThePathAreNotTransferred() throws Exception {
+    void filesOutsideThePathAreNotTransferred() throws Exception {
         allowFilters();
         for (int file = 0; file < 20; file++) {
             repo.write("apps/image-" + file + ".bin", noise(200_000));
@@ -91,7 +91,7 @@ class ShallowFetchTest {
     }
 
     @Test
-    void largeFilesAreLeftOutAndALargeOneThatWouldBeReadIsNamed() throws Exception {
+    void largeFilesAreOmittedAndLargeSpecsAreReported() throws Exception {
         allowFilters();
         repo.write("kafka.yaml", "a: 1").write("notes.bin", noise(LARGE)).write("dump.yaml", noise(LARGE));
         repo.write("photo.jpg", noise(PHOTO)).commit("First");
@@ -111,7 +111,7 @@ class ShallowFetchTest {
     }
 
     @Test
-    void aServerWithoutFiltersSendsAllAndTheSameIsRead() throws Exception {
+    void serverWithoutFiltersYieldsTheSameFiles() throws Exception {
         repo.write("prod/kafka.yaml", "a: 1")
                 .write("prod/dump.yaml", noise(LARGE))
                 .write("notes.bin", noise(LARGE));
@@ -127,7 +127,7 @@ class ShallowFetchTest {
     }
 
     @Test
-    void aServerThatAllowsSomeFiltersOnlyIsReadToo() throws Exception {
+    void serverThatAllowsOnlySomeFiltersWorks() throws Exception {
         allowFilters();
         GitCommand.git(repo.directory(), "config", "uploadpackfilter.blob:limit.allow", "false");
         repo.write("prod/kafka.yaml", "a: 1").write("notes.bin", noise(LARGE)).commit("First");
@@ -136,7 +136,7 @@ class ShallowFetchTest {
     }
 
     @Test
-    void aPathThatIsNotThereIsAnErrorWithFiltersToo() throws Exception {
+    void missingPathIsAlsoAnErrorWithFilters() throws Exception {
         allowFilters();
         repo.write("prod/kafka.yaml", "a: 1").commit("First");
 

@@ -33,7 +33,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** From a signed push to the store, with real repositories and keys; each file {@code NAME.yaml} has the voters of NAME. */
+/**
+ * Tests the path from a signed push to the store, with real repositories and keys. A file {@code NAME.yaml} contains
+ * the number of voters of ensemble NAME.
+ */
 @Timeout(120)
 @Tag("integration")
 class SignedCommitsTest {
@@ -63,7 +66,7 @@ class SignedCommitsTest {
     }
 
     @Test
-    void onlyCommitsOfTrustedOpenPgpKeysAreFollowedAndARevocationHoldsTheLastGoodOne() throws Exception {
+    void onlyTrustedOpenPgpKeysAreAcceptedAndRevocationKeepsTheLastGoodCommit() throws Exception {
         OpenPgpTestKey alice = OpenPgpTestKey.generate("Alice <alice@example.org>");
         OpenPgpTestKey mallory = OpenPgpTestKey.generate("Mallory <mallory@example.org>");
         Files.writeString(signers.resolve("alice.asc"), alice.publicKey());
@@ -74,8 +77,8 @@ class SignedCommitsTest {
                 .hasValueSatisfying(signer -> assertThat(signer).startsWith("Alice <alice@example.org> ("));
 
         // An unsigned push, and a push that is signed by someone else
-        refuse(repo.unsigned().write("kafka.yaml", "5").commit("Unsigned"), "is unsigned");
-        refuse(repo.signedBy(mallory.signer()).commit("Mallory"), "is signed by an unknown key");
+        assertRejected(repo.unsigned().write("kafka.yaml", "5").commit("Unsigned"), "is unsigned");
+        assertRejected(repo.signedBy(mallory.signer()).commit("Mallory"), "is signed by an unknown key");
         assertInForce(first);
 
         // A good push
@@ -84,14 +87,13 @@ class SignedCommitsTest {
         awaitCommit(good);
         assertThat(source.state().fetchFailure()).isEmpty();
 
-        // The key is revoked, by rotation of the mounted file: the commit that is followed stays, the next one is
-        // refused
+        // The mounted file now revokes the key: the current commit stays, and the next is rejected
         Files.writeString(signers.resolve("alice.asc"), alice.revoked().publicKey());
-        refuse(repo.write("kafka.yaml", "7").commit("Stolen key"), "is signed by a revoked key");
+        assertRejected(repo.write("kafka.yaml", "7").commit("Stolen key"), "is signed by a revoked key");
         assertInForce(good);
         assertThat(source.state().fetchFailure().orElseThrow().toDo()).contains("last good commit stays in force");
 
-        // Another key is mounted, without a restart
+        // A new key is mounted, without a restart
         Files.writeString(signers.resolve("mallory.asc"), mallory.publicKey());
         String other = repo.signedBy(mallory.signer()).commit("Now trusted");
         source.fetchNow();
@@ -118,7 +120,7 @@ class SignedCommitsTest {
             assertThat(source.state().commit().orElseThrow().signer())
                     .contains("grace@example.org (" + grace.fingerprint() + ")");
 
-            refuse(repo.unsigned().write("solr.yaml", "5").commit("Unsigned"), "is unsigned");
+            assertRejected(repo.unsigned().write("solr.yaml", "5").commit("Unsigned"), "is unsigned");
             assertInForce(commit);
         }
     }
@@ -154,7 +156,7 @@ class SignedCommitsTest {
         source.start();
     }
 
-    private void refuse(String commit, String why) {
+    private void assertRejected(String commit, String why) {
         source.fetchNow();
         awaitFailure("Commit " + commit, why);
     }

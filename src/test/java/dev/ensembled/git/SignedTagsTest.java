@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tags of real repositories that are followed only with the signature of a trusted key. */
+/** Checks with real repositories that a tag is followed only if a trusted key signed it. */
 @Timeout(120)
 @org.junit.jupiter.api.Tag("integration")
 class SignedTagsTest {
@@ -50,7 +50,7 @@ class SignedTagsTest {
     }
 
     @Test
-    void onlySignedTagOfItsOwnNameIsFollowedOverHttp() throws Exception {
+    void onlyATagSignedUnderItsOwnNameIsFollowedOverHttp() throws Exception {
         String commit = repo.write("kafka.yaml", "a: 1").commit("First");
         try (GitHttpServer server = GitHttpServer.http(directory)) {
             GitRepository repository = repository(server.url("config.git"), new Tag("v1"));
@@ -71,7 +71,7 @@ class SignedTagsTest {
     }
 
     @Test
-    void signedTagUnderTheNameOfAnotherReleaseIsRefused() throws Exception {
+    void signedTagUnderTheNameOfAnotherReleaseIsRejected() throws Exception {
         String old = repo.signedBy(alice.signer()).write("kafka.yaml", "a: 1").commit("Old");
         repo.annotatedTag("v1.0.0", old);
         String current = repo.write("kafka.yaml", "a: 2").commit("Current");
@@ -83,11 +83,11 @@ class SignedTagsTest {
 
         assertThat(failure(repository))
                 .hasMessageContaining("Tag \"v1.9.0\"")
-                .hasMessageContaining("the signed tag has another name");
+                .hasMessageContaining("the signed tag has a different name");
     }
 
     @Test
-    void highestVersionIsRefusedIfUnsignedAndNoLowerOneIsFollowed() throws Exception {
+    void highestVersionIsRejectedIfUnsignedAndNoLowerOneIsFollowed() throws Exception {
         String signed = repo.write("kafka.yaml", "a: 1").commit("Signed");
         repo.signedBy(alice.signer()).annotatedTag("v1.0.0", signed);
         GitRepository repository = repository(repo.url(), new VersionRange("1.x"));
@@ -116,7 +116,7 @@ class SignedTagsTest {
     }
 
     @Test
-    void signedTagsCannotBeRequiredOfABranch() {
+    void signedTagsCannotBeRequiredForABranch() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> repository(repo.url(), new Branch("main")))
                 .withMessageContaining("ENSEMBLED_GIT_VERIFY=tag")

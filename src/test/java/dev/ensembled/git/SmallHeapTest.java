@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Hostile repositories, read by a process with the flags of the image and a sixth of its heap, which exits when it runs
- * out of memory. The files are large in the same proportion.
+ * Reads hostile repositories in a child process that has the image's JVM flags and a sixth of its heap, and exits if it
+ * runs out of memory. The files are scaled down in the same proportion.
  */
 @Timeout(180)
 @Tag("integration")
@@ -59,7 +59,7 @@ class SmallHeapTest {
     }
 
     @Test
-    void largeFileIsReadWithItsChangesAndTwoSimilarOnesAreRefused() throws Exception {
+    void largeFileIsReadWithItsChangesAndTwoSimilarOnesAreRejected() throws Exception {
         large("large.txt", "");
         push("First");
         start(server.url("config.git"));
@@ -124,7 +124,7 @@ class SmallHeapTest {
                 + "}\nspec:\n  version: 3.9.5\n  voters: 3\n" + more;
     }
 
-    /** A text of this length that compresses as logs do. */
+    /** Writes a large text file that compresses about as well as a log. */
     private void large(String name, String end) throws IOException {
         Random random = new Random(1);
         StringBuilder block = new StringBuilder();
@@ -163,7 +163,7 @@ class SmallHeapTest {
                 .start();
     }
 
-    /** The child's answer for its next fetch; all of its output if it exited. */
+    /** Returns the child's result for its next fetch, or all of its output if it exited. */
     private String fetch() throws IOException {
         Writer in = new OutputStreamWriter(child.getOutputStream(), StandardCharsets.UTF_8);
         in.write("fetch\n");

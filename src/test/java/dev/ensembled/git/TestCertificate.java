@@ -35,10 +35,10 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 /**
  * A key and a certificate for one address.
  *
- * @param context for a server
- * @param pem the certificate of the authority, for clients that trust it
- * @param keyStore its key and certificate
- * @param clients whether a server requires a certificate from its clients
+ * @param context the TLS context for a server
+ * @param pem the CA certificate for clients to trust
+ * @param keyStore the key and certificate
+ * @param clients whether the server requires client certificates
  */
 public record TestCertificate(SSLContext context, Path pem, KeyStore keyStore, boolean clients) {
     private static final char[] PASSWORD = "for-tests".toCharArray();
@@ -59,7 +59,7 @@ public record TestCertificate(SSLContext context, Path pem, KeyStore keyStore, b
         return of(directory, keys, own);
     }
 
-    /** Creates a certificate for 127.0.0.1 by an authority; valid for 30 days from a time. */
+    /** Creates a CA-signed certificate for 127.0.0.1 that is valid for 30 days starting at {@code from}. */
     public static TestCertificate signed(Path directory, Instant from) throws IOException, GeneralSecurityException {
         KeyPair authority = newKeys();
         KeyPair keys = newKeys();
@@ -119,7 +119,7 @@ public record TestCertificate(SSLContext context, Path pem, KeyStore keyStore, b
         return context;
     }
 
-    /** The same certificate, for a server that requires one of these certificates from its clients. */
+    /** Returns a copy for a server that requires one of these client certificates. */
     public TestCertificate trusting(TestCertificate... clients) throws GeneralSecurityException, IOException {
         KeyStore trusted = KeyStore.getInstance("PKCS12");
         trusted.load(null, null);
@@ -131,7 +131,7 @@ public record TestCertificate(SSLContext context, Path pem, KeyStore keyStore, b
         return new TestCertificate(context(keyStore, trust.getTrustManagers()), pem, keyStore, true);
     }
 
-    /** Writes the certificate and its key as a Secret of Kubernetes has them: tls.crt and tls.key. */
+    /** Writes the certificate and key as in a Kubernetes TLS Secret: tls.crt and tls.key. */
     public void writeTo(Path directory) throws GeneralSecurityException, IOException {
         Files.copy(pem, directory.resolve("tls.crt"), StandardCopyOption.REPLACE_EXISTING);
         Key key = keyStore.getKey(ALIAS, PASSWORD);

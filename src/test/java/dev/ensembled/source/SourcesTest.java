@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Several sources of one daemon: with real repositories, the file that configures them, and the store of the local platform. */
+/** Tests a daemon with several sources, using real repositories, a real sources file and the local platform's store. */
 @Timeout(120)
 class SourcesTest {
     private static final EnsembleId KAFKA = new EnsembleId("prod", "kafka");
@@ -96,7 +96,7 @@ class SourcesTest {
     }
 
     @Test
-    void ensembleOfTwoSourcesIsRefusedOnBothSides() throws Exception {
+    void ensembleDefinedByTwoSourcesIsRejectedByBoth() throws Exception {
         main.write("kafka.yaml", ensemble(KAFKA, 3)).commit("First");
         team.write("solr.yaml", ensemble(SOLR, 3)).commit("First");
         start();
@@ -116,7 +116,7 @@ class SourcesTest {
         awaitCommit("main", main.head("main"));
         assertThat(voters(KAFKA)).isEqualTo(3);
 
-        // When one of them withdraws
+        // When one source drops the ensemble
         team.delete("mine/kafka.yaml").commit("Third");
         sources.names().forEach(sources::fetchNow);
 
@@ -155,7 +155,7 @@ class SourcesTest {
         awaitVoters(KAFKA, 3);
         awaitVoters(SOLR, 3);
 
-        // When one source is removed, and the other one follows another repository
+        // When one source is removed, and the other switches to a different repository
         ConfigRepo next = repository("next");
         String first =
                 next.write("x.yaml", ensemble(new EnsembleId("prod", "x"), 3)).commit("First");
@@ -180,7 +180,7 @@ class SourcesTest {
     }
 
     @Test
-    void documentOutsideOfTheNamespacesIsAViolation() throws Exception {
+    void documentOutsideTheNamespacesIsAViolation() throws Exception {
         configure("team", team, "namespaces: [search, test]");
         main.write("README.md", "nothing").commit("First");
         team.write("solr.yaml", ensemble(SOLR, 3))
@@ -220,7 +220,7 @@ class SourcesTest {
     }
 
     @Test
-    void historyOfEachSourceIsOnRecord() throws Exception {
+    void eachSourceRecordsItsOwnHistory() throws Exception {
         String before = team.write("solr.yaml", ensemble(SOLR, 3)).commit("First");
         team.write("solr.yaml", ensemble(SOLR, 5)).commit("Second");
         main.write("kafka.yaml", ensemble(KAFKA, 3)).commit("First");

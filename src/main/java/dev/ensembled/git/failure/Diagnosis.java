@@ -14,19 +14,19 @@ import org.eclipse.jgit.errors.IncorrectObjectTypeException;
 import org.eclipse.jgit.errors.LargeObjectException;
 import org.eclipse.jgit.errors.NoRemoteRepositoryException;
 
-/** Turns the failure of a fetch into a description and a remedy. Pure. */
+/** Turns a fetch failure into a description and a remedy. Has no side effects. */
 public final class Diagnosis {
     private final GitSettings settings;
     private final SshDiagnosis overSsh;
     private final TlsDiagnosis overTls;
     private final HttpDiagnosis overHttp;
 
-    /** Creates a diagnosis of one fetch; {@code answer} is the last HTTP response. */
-    public Diagnosis(GitSettings settings, Credentials credentials, HttpResponseInfo answer) {
+    /** Creates a diagnosis for one fetch; {@code response} is the last HTTP response. */
+    public Diagnosis(GitSettings settings, Credentials credentials, HttpResponseInfo response) {
         this.settings = settings;
         this.overSsh = new SshDiagnosis(settings);
         this.overTls = new TlsDiagnosis(settings);
-        this.overHttp = new HttpDiagnosis(settings, credentials, answer);
+        this.overHttp = new HttpDiagnosis(settings, credentials, response);
     }
 
     public ExplainedException of(Throwable failure) {
@@ -34,21 +34,21 @@ public final class Diagnosis {
                 ? Stream.of(unreachable(failure), overSsh.of(failure))
                 : Stream.of(
                         overHttp.redirected(failure), unreachable(failure), overTls.of(failure), overHttp.of(failure));
-        return Stream.concat(Stream.of(tooMuch(failure), format(failure), noCommit(failure)), all)
+        return Stream.concat(Stream.of(limitExceeded(failure), unsupportedFormat(failure), notACommit(failure)), all)
                 .flatMap(Optional::stream)
                 .findFirst()
-                .map(said -> new ExplainedException(said.what(), said.toDo(), failure))
-                .orElseGet(() -> other(failure));
+                .map(result -> new ExplainedException(result.what(), result.toDo(), failure))
+                .orElseGet(() -> fallback(failure));
     }
 
-    /** What happened, and what a person can do about it. */
+    /** What happened, and what the user can do about it. */
     record Finding(String what, String toDo) {
         public static Optional<Finding> of(String what, String toDo) {
             return Optional.of(new Finding(what, toDo));
         }
     }
 
-    private Optional<Finding> tooMuch(Throwable failure) {
+    private Optional<Finding> limitExceeded(Throwable failure) {
         return cause(failure, LimitExceededException.class)
                 .map(Throwable::getMessage)
                 .or(() -> cause(failure, LargeObjectException.class).map(e -> "a tree or commit object is too large"))
@@ -59,7 +59,7 @@ public final class Diagnosis {
                                 + " files out of this repository. The last good commit stays in force."));
     }
 
-    private Optional<Finding> noCommit(Throwable failure) {
+    private Optional<Finding> notACommit(Throwable failure) {
         return cause(failure, IncorrectObjectTypeException.class)
                 .filter(e -> Optional.ofNullable(e.getMessage()).orElse("").contains("is not a commit"))
                 .flatMap(e -> Finding.of(
@@ -67,10 +67,10 @@ public final class Diagnosis {
                         "Configure a reference to a commit, or move the tag to one."));
     }
 
-    private Optional<Finding> format(Throwable failure) {
+    private Optional<Finding> unsupportedFormat(Throwable failure) {
         return UnsupportedFormat.ofServer(failure)
                 .map(what -> UnsupportedFormat.of(settings, what))
-                .flatMap(said -> Finding.of(said.getMessage(), said.toDo()));
+                .flatMap(result -> Finding.of(result.getMessage(), result.toDo()));
     }
 
     private Optional<Finding> unreachable(Throwable failure) {
@@ -91,7 +91,7 @@ public final class Diagnosis {
                         "Check host and port in the URL, and that the Git server is running and reachable."));
     }
 
-    private ExplainedException other(Throwable failure) {
+    private ExplainedException fallback(Throwable failure) {
         if (cause(failure, NoRemoteRepositoryException.class).isPresent()) {
             return new ExplainedException(
                     "Repository " + settings.url() + " not found or not readable: " + text(failure),
@@ -110,15 +110,15 @@ public final class Diagnosis {
         return DisplayText.oneLine(messages(failure).replace(user, ""));
     }
 
-    /** The messages of an exception and its causes, without repetition; they may contain secrets. */
+    /** Joins the messages of an exception and its causes, without duplicates. The result may contain secrets. */
     static String messages(Throwable failure) {
         StringBuilder all = new StringBuilder();
         Throwable cause = failure;
         for (int depth = 0; cause != null && depth < 8; depth++) {
-            String own = Optional.ofNullable(cause.getMessage())
+            String message = Optional.ofNullable(cause.getMessage())
                     .orElse(cause.getClass().getSimpleName());
-            if (all.indexOf(own) < 0) {
-                all.append(all.isEmpty() ? "" : ": ").append(own);
+            if (all.indexOf(message) < 0) {
+                all.append(all.isEmpty() ? "" : ": ").append(message);
             }
             cause = cause.getCause();
         }

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Explains the HTTP responses and errors with which a fetch fails. */
+/** Explains fetch failures caused by HTTP responses and errors. */
 final class HttpDiagnosis {
     private static final int OK = 200;
     private static final int MOVED = 300;
@@ -19,17 +19,17 @@ final class HttpDiagnosis {
     private static final int FORBIDDEN = 403;
     private static final int NOT_FOUND = 404;
     private static final int PROXY = 407;
-    private static final int TOO_MANY = 429;
-    private static final int SERVER_FAULT = 500;
+    private static final int TOO_MANY_REQUESTS = 429;
+    private static final int SERVER_ERROR = 500;
 
     private final GitSettings settings;
     private final Credentials credentials;
-    private final HttpResponseInfo answer;
+    private final HttpResponseInfo response;
 
-    HttpDiagnosis(GitSettings settings, Credentials credentials, HttpResponseInfo answer) {
+    HttpDiagnosis(GitSettings settings, Credentials credentials, HttpResponseInfo response) {
         this.settings = settings;
         this.credentials = credentials;
-        this.answer = answer;
+        this.response = response;
     }
 
     Optional<Finding> redirected(Throwable failure) {
@@ -49,15 +49,17 @@ final class HttpDiagnosis {
     }
 
     Optional<Finding> of(Throwable failure) {
-        if (answer.status() == 0
+        if (response.status() == 0
                 || Diagnosis.cause(failure, ProtocolException.class).isPresent()) {
-            return settings.url().isPlainHttp() ? noHttp(failure) : closed(failure);
+            return settings.url().isPlainHttp() ? notPlainHttp(failure) : closed(failure);
         }
-        return answer.status() < MOVED ? noGit(failure) : refused(settings.url().toString());
+        return response.status() < MOVED
+                ? notGit(failure)
+                : errorResponse(settings.url().toString());
     }
 
-    private Optional<Finding> refused(String url) {
-        return switch (answer.status()) {
+    private Optional<Finding> errorResponse(String url) {
+        return switch (response.status()) {
             case BAD_REQUEST ->
                 Finding.of(
                         url + " responded with HTTP status 400 (Bad Request)",
@@ -72,7 +74,7 @@ final class HttpDiagnosis {
                         "Repository " + url + " not found (HTTP status 404)",
                         "Check the URL. Servers also respond with this status if the user has no read permission on the repository.");
             case PROXY -> proxy(url);
-            case TOO_MANY ->
+            case TOO_MANY_REQUESTS ->
                 Finding.of(
                         url + " responded with HTTP status 429 (Too Many Requests)",
                         "Increase the fetch interval (ENSEMBLED_GIT_INTERVAL, or interval in the file of ENSEMBLED_SOURCES).");
@@ -92,22 +94,22 @@ final class HttpDiagnosis {
                                 + " authentication.");
     }
 
-    /** A server that expects TLS closes the connection, or answers with a TLS alert. */
-    private Optional<Finding> noHttp(Throwable failure) {
-        String said = Diagnosis.messages(failure).toLowerCase(Locale.ROOT);
-        boolean odd = said.contains("header parser received no bytes")
-                || said.contains("invalid status line")
-                || said.contains("unexpected content-length")
-                || said.contains("connection reset")
-                || said.contains("eof reached");
-        return odd
+    /** A server that expects TLS closes the connection, or responds with a TLS alert. */
+    private Optional<Finding> notPlainHttp(Throwable failure) {
+        String messages = Diagnosis.messages(failure).toLowerCase(Locale.ROOT);
+        boolean notHttpResponse = messages.contains("header parser received no bytes")
+                || messages.contains("invalid status line")
+                || messages.contains("unexpected content-length")
+                || messages.contains("connection reset")
+                || messages.contains("eof reached");
+        return notHttpResponse
                 ? Finding.of(
                         settings.url().server() + " did not respond with plain HTTP; the port may require TLS",
                         "Check the port in the URL, and whether the scheme must be https.")
                 : Optional.empty();
     }
 
-    /** Some servers end a TLS connection without an alert when they do not accept the certificate of the client. */
+    /** Some servers close a TLS connection without an alert when they reject the client certificate. */
     private Optional<Finding> closed(Throwable failure) {
         if (!Diagnosis.messages(failure).contains("header parser received no bytes")) {
             return Optional.empty();
@@ -128,7 +130,7 @@ final class HttpDiagnosis {
 
     private Optional<Finding> unauthorized() {
         String url = settings.url().toString();
-        if (!answer.basic()) {
+        if (!response.basic()) {
             return Finding.of(
                     url + " requires an unsupported authentication method (HTTP status 401)",
                     "Enable basic authentication with a token on the server, or use an ssh URL.");
@@ -141,43 +143,43 @@ final class HttpDiagnosis {
                         url + " requires credentials (HTTP status 401), but no password or token is available"
                                 + settings.files()
                                         .password()
-                                        .map(HttpDiagnosis::isAbsent)
+                                        .map(HttpDiagnosis::describeMissing)
                                         .orElse(""),
                         "Mount files with a user name and a password or token. They are read again at each fetch.");
     }
 
-    private static String isAbsent(Path file) {
+    private static String describeMissing(Path file) {
         return ": " + file + " does not exist";
     }
 
     private Optional<Finding> status() {
-        return answer.status() >= SERVER_FAULT
+        return response.status() >= SERVER_ERROR
                 ? Finding.of(
-                        settings.url() + " responded with HTTP status " + answer.status(),
+                        settings.url() + " responded with HTTP status " + response.status(),
                         "Check the Git server and its proxy.")
                 : redirectedWithin();
     }
 
     private Optional<Finding> redirectedWithin() {
-        return answer.status() < BAD_REQUEST
+        return response.status() < BAD_REQUEST
                 ? Finding.of(
                         settings.url() + " redirects to a page that is not a Git repository (HTTP status "
-                                + answer.status() + "), possibly a login page",
+                                + response.status() + "), possibly a login page",
                         "Check the URL, and configure credentials if the repository is not public.")
                 : Finding.of(
-                        settings.url() + " responded with HTTP status " + answer.status(), "Check the Git server.");
+                        settings.url() + " responded with HTTP status " + response.status(), "Check the Git server.");
     }
 
-    /** A successful response that is not from a Git server, such as a login page or a welcome page. */
-    private Optional<Finding> noGit(Throwable failure) {
+    /** Detects a successful response that is not from a Git server, such as a login or welcome page. */
+    private Optional<Finding> notGit(Throwable failure) {
         boolean broken =
                 Diagnosis.cause(failure, java.net.SocketException.class).isPresent();
-        return answer.status() == OK && !answer.isOfGit() && !broken
+        return response.status() == OK && !response.hasGitContentType() && !broken
                 ? Finding.of(
                         settings.url() + " did not respond as a Git server"
-                                + (answer.type().isEmpty()
+                                + (response.type().isEmpty()
                                         ? ""
-                                        : " (content type " + DisplayText.oneLine(answer.type()) + ")")
+                                        : " (content type " + DisplayText.oneLine(response.type()) + ")")
                                 + "; the response may be a login page",
                         "Check that the URL is the clone URL, and configure credentials if the repository is not"
                                 + " public.")

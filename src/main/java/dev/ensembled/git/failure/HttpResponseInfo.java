@@ -4,7 +4,7 @@ import java.net.http.HttpHeaders;
 import java.util.Locale;
 
 /**
- * The HTTP response of a server, without its content.
+ * An HTTP response without its body.
  *
  * @param status the status code; 0 if there was no response
  * @param type the content type; empty if the server sent none
@@ -22,8 +22,7 @@ public record HttpResponseInfo(int status, String type, boolean basic) {
                         .anyMatch(value -> value.contains("basic") || value.contains("digest")));
     }
 
-    /** Whether the content type is that of a Git server. */
-    boolean isOfGit() {
+    boolean hasGitContentType() {
         return type.startsWith("application/x-git-");
     }
 }

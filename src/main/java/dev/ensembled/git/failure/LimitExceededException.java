@@ -3,7 +3,7 @@ package dev.ensembled.git.failure;
 import java.io.IOException;
 import java.util.Optional;
 
-/** The transfer exceeds, or would exceed, a limit of this process; thrown before the memory or the disk space is used. */
+/** The transfer exceeds, or would exceed, a limit of this process. Thrown before the memory or disk space is used. */
 public final class LimitExceededException extends IOException {
     private static final long serialVersionUID = 1;
 

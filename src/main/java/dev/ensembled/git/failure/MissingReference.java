@@ -5,7 +5,7 @@ import dev.ensembled.git.reference.NotFound;
 import dev.ensembled.git.settings.GitSettings;
 import java.util.Collection;
 
-/** Creates the error that there is no commit for the reference, with what exists instead. */
+/** Builds the error for a reference that does not exist, listing the refs that do. */
 public final class MissingReference {
     private MissingReference() {}
 

@@ -5,8 +5,8 @@ import dev.ensembled.git.settings.Deadline;
 import java.time.Duration;
 
 /**
- * A commit that exceeded a limit. Since each attempt transfers much data, the commit is requested again only after some
- * time, in case the server allows filters by then.
+ * A commit that exceeded a limit. Each attempt transfers a lot of data, so the commit is retried only after a delay, in
+ * case the server allows filters by then.
  */
 public record OversizedCommit(String commit, ExplainedException failure, Deadline until) {
     private static final Duration RETRY_INTERVAL = Duration.ofMinutes(10);

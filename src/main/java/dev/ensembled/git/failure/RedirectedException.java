@@ -5,7 +5,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URL;
 
-/** The server redirects the fetch to another server; the redirect is not followed. */
+/** The server redirected the fetch to a different server, and the redirect was not followed. */
 public final class RedirectedException extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -16,7 +16,7 @@ public final class RedirectedException extends IOException {
         this.target = target;
     }
 
-    /** The target of a redirect; a URI without a host if the location cannot be parsed. */
+    /** Resolves the target of a redirect; returns a URI without a host if the location cannot be parsed. */
     public static URI target(URL from, String location) {
         try {
             return from.toURI().resolve(new URI(location.strip()));
@@ -25,7 +25,7 @@ public final class RedirectedException extends IOException {
         }
     }
 
-    /** The other server, without path and query, since these may contain a token. */
+    /** Returns the target's origin. Path and query are omitted, because they may contain a token. */
     String origin() {
         String port = target.getPort() < 0 ? "" : ":" + target.getPort();
         return target.getHost() == null ? "an unknown host" : target.getScheme() + "://" + target.getHost() + port;

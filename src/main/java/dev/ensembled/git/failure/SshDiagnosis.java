@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.apache.sshd.common.SshConstants;
 import org.apache.sshd.common.SshException;
 
-/** Explains the SSH errors with which a fetch fails; a refused host key is reported before. Pure. */
+/** Explains fetch failures caused by SSH errors. A rejected host key is reported elsewhere, before this runs. */
 final class SshDiagnosis {
     private final GitSettings settings;
 
@@ -22,7 +22,7 @@ final class SshDiagnosis {
         int code = Diagnosis.cause(failure, SshException.class)
                 .map(SshException::getDisconnectCode)
                 .orElse(0);
-        String said = Diagnosis.messages(failure).toLowerCase(Locale.ROOT);
+        String messages = Diagnosis.messages(failure).toLowerCase(Locale.ROOT);
         if (code == SshConstants.SSH2_DISCONNECT_NO_MORE_AUTH_METHODS_AVAILABLE) {
             return Finding.of(
                     settings.url() + " rejected the private key in "
@@ -30,22 +30,21 @@ final class SshDiagnosis {
                             + (settings.url().user().isPresent() ? "of the URL" : RemoteUrl.DEFAULT_USER),
                     "Add the public key to the repository (as a deploy key), and check the user in the URL.");
         }
-        if (code == SshConstants.SSH2_DISCONNECT_HOST_KEY_NOT_VERIFIABLE || said.contains("certificate")) {
+        if (code == SshConstants.SSH2_DISCONNECT_HOST_KEY_NOT_VERIFIABLE || messages.contains("certificate")) {
             return Finding.of(
                     "Host key verification failed for " + server + ": "
                             + DisplayText.oneLine(Diagnosis.messages(failure)),
-                    "Ask the operator of the server. Its host certificate may have expired, or may be issued for another name.");
+                    "Ask the administrator of the server. Its host certificate may have expired, or may be issued for another name.");
         }
-        // A server of another protocol answers, or resets the connection at once: which of the two arrives is a matter
-        // of time.
-        boolean resetAtOnce = said.contains("[ssh-connection]") && said.contains("connection reset");
-        if (said.contains("identification") || said.contains("session is being closed") || resetAtOnce) {
+        // A server that speaks a different protocol either responds or resets the connection, depending on timing.
+        boolean resetImmediately = messages.contains("[ssh-connection]") && messages.contains("connection reset");
+        if (messages.contains("identification") || messages.contains("session is being closed") || resetImmediately) {
             return Finding.of(
                     server + " is not an SSH server, or closed the connection immediately",
                     "Check host and port in the URL (the default SSH port is 22), and that the server allows connections"
                             + " from this machine.");
         }
-        if (said.contains("unable to negotiate")) {
+        if (messages.contains("unable to negotiate")) {
             return Finding.of(
                     "No SSH algorithm in common with " + server + ": "
                             + DisplayText.oneLine(Diagnosis.messages(failure)),

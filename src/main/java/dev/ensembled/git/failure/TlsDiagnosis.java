@@ -11,17 +11,18 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 
-/** Explains the TLS errors with which a fetch fails. */
+/** Explains fetch failures caused by TLS errors. */
 final class TlsDiagnosis {
-    private static final Pattern REFUSED_OWN = Pattern.compile("fatal alert: (?:bad_certificate|certificate_unknown"
-            + "|unknown_ca|certificate_expired|certificate_revoked|access_denied)");
+    private static final Pattern CLIENT_CERTIFICATE_ALERT =
+            Pattern.compile("fatal alert: (?:bad_certificate|certificate_unknown"
+                    + "|unknown_ca|certificate_expired|certificate_revoked|access_denied)");
 
     private final String server;
-    private final boolean mounted;
+    private final boolean hasClientCertificate;
 
     TlsDiagnosis(GitSettings settings) {
         this.server = settings.url().server();
-        this.mounted = settings.files()
+        this.hasClientCertificate = settings.files()
                 .http()
                 .clientCertificate()
                 .filter(Files::exists)
@@ -32,8 +33,8 @@ final class TlsDiagnosis {
         return Diagnosis.cause(failure, SSLException.class).flatMap(failed -> {
             String text = Diagnosis.messages(failed);
             return noTls(text)
-                    .or(() -> ownRefused(text))
-                    .or(() -> notNow(failure))
+                    .or(() -> clientCertificateRejected(text))
+                    .or(() -> outsideValidity(failure))
                     .or(() -> notTrusted(text))
                     .or(() -> Finding.of(
                             "TLS handshake with " + server + " failed: " + DisplayText.oneLine(text),
@@ -50,11 +51,11 @@ final class TlsDiagnosis {
                 : Optional.empty();
     }
 
-    /** The server ends the handshake with an alert about the certificate of this client, or about its absence. */
-    private Optional<Finding> ownRefused(String text) {
+    /** Detects a handshake alert about a rejected or missing client certificate. */
+    private Optional<Finding> clientCertificateRejected(String text) {
         if (text.contains("certificate_required")) {
-            // A client sends none if the server names authorities, and the certificate is not of one of them.
-            return mounted
+            // The client sends no certificate if the server lists CAs and none of them issued it.
+            return hasClientCertificate
                     ? Finding.of(
                             server + " does not trust the CA of the client certificate",
                             "Check that tls.crt was issued by a CA that the server trusts, and that it also contains the"
@@ -63,14 +64,14 @@ final class TlsDiagnosis {
                             server + " requires a client certificate",
                             "Mount a certificate that the server accepts as tls.crt, and its key as tls.key.");
         }
-        return REFUSED_OWN.matcher(text).find()
+        return CLIENT_CERTIFICATE_ALERT.matcher(text).find()
                 ? Finding.of(
                         server + " rejected the client certificate, or requires one: " + DisplayText.oneLine(text),
                         "Check that tls.crt has not expired, and that the server trusts its CA.")
                 : Optional.empty();
     }
 
-    private Optional<Finding> notNow(Throwable failure) {
+    private Optional<Finding> outsideValidity(Throwable failure) {
         if (Diagnosis.cause(failure, CertificateExpiredException.class).isPresent()) {
             return Finding.of(
                     "The certificate of " + server + " has expired",
@@ -83,14 +84,14 @@ final class TlsDiagnosis {
     }
 
     private Optional<Finding> notTrusted(String text) {
-        String said = text.toLowerCase(Locale.ROOT);
-        if (said.contains("subject alternative") || said.contains("no name matching")) {
+        String lowerCase = text.toLowerCase(Locale.ROOT);
+        if (lowerCase.contains("subject alternative") || lowerCase.contains("no name matching")) {
             return Finding.of(
                     "The certificate of " + server + " is not valid for this host name: " + DisplayText.oneLine(text),
                     "Use a host name in the URL for which the certificate is valid. If the host name is correct, another"
                             + " server may be responding.");
         }
-        return said.contains("pkix") || said.contains("trustanchor")
+        return lowerCase.contains("pkix") || lowerCase.contains("trustanchor")
                 ? Finding.of(
                         "The certificate of " + server + " is not trusted: unknown certificate authority ("
                                 + DisplayText.oneLine(text) + ")",

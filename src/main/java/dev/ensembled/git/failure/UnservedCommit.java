@@ -4,24 +4,24 @@ import dev.ensembled.common.ExplainedException;
 import dev.ensembled.git.settings.GitSettings;
 import java.util.Optional;
 
-/** Creates the error that a server does not send the commit that is followed by its id. */
+/** Builds the error for a server that will not send a commit requested by its id. */
 public final class UnservedCommit {
-    /** By protocol version 0, JGit skips the refusal, and reports that it has read the whole response without a pack. */
+    /** With protocol version 0, JGit ignores the rejection and only reports that the response had no pack. */
     private static final String RESPONSE_ENDED = "read stage without written request";
 
     private UnservedCommit() {}
 
     /**
-     * Creates the error, if the failure says so.
+     * Returns the error if the failure is such a rejection.
      *
-     * @param byId whether the server is known to allow to fetch commits by their ids
+     * @param byId whether the server is known to allow fetching commits by id
      */
     public static Optional<ExplainedException> of(GitSettings settings, Throwable failure, boolean byId) {
         String text = Diagnosis.messages(failure);
-        boolean refused = text.contains("not our ref")
+        boolean rejected = text.contains("not our ref")
                 || (text.contains("want ") && text.contains("not valid"))
                 || (!byId && text.contains(RESPONSE_ENDED));
-        if (!refused || settings.reference().fixed().isEmpty()) {
+        if (!rejected || settings.reference().fixed().isEmpty()) {
             return Optional.empty();
         }
         String commit = "commit " + settings.reference().name();
@@ -33,7 +33,7 @@ public final class UnservedCommit {
                                 check,
                                 failure)
                         : new ExplainedException(
-                                "The server of " + settings.url() + " does not allow to fetch " + commit
+                                "The server of " + settings.url() + " does not allow fetching " + commit
                                         + " by its id, or does not have it",
                                 check + " Allow it on the server (for Git: protocol version 2, or"
                                         + " \"git config uploadpack.allowReachableSHA1InWant true\" in the repository),"

@@ -19,7 +19,7 @@ public final class UnsupportedFormat {
                 + " is not supported (supported: SHA-1)";
     }
 
-    /** What the errors of a fetch reveal about the server's object format, if it is not the format of the client. */
+    /** Infers from a fetch error that the server uses a different object format than the client. */
     static Optional<String> ofServer(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             String text = String.valueOf(cause.getMessage());

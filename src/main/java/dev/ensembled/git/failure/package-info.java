@@ -1,2 +1,2 @@
-/** From the failure of a fetch to a message for people. */
+/** Turns fetch failures into messages for users. */
 package dev.ensembled.git.failure;

@@ -3,34 +3,32 @@ package dev.ensembled.git.history;
 import java.io.IOException;
 import java.util.Optional;
 
-/**
- * The record of the last accepted commit of one source, in a place that survives the daemon. Used by one thread at a time.
- */
+/** Stores the last accepted commit of one source across daemon restarts. Used by one thread at a time. */
 public interface AcceptedCommits {
 
     /**
-     * Reads the record from its place, without a cache.
+     * Reads the record, bypassing any cache.
      *
-     * @return empty if nothing is on record
-     * @throws IOException if it cannot be read or its content is invalid; then no commit is accepted
+     * @return empty if no commit is recorded
+     * @throws IOException if the record is unreadable or invalid; no commit is accepted then
      */
     Optional<AcceptedCommit> read() throws IOException;
 
     /**
-     * Replaces the record, if it still is as it was read or written last; when this method returns, a crash cannot lose it.
-     * A place with one writer need not check that.
+     * Durably replaces the record, provided that it has not changed since it was last read or written. A store with a
+     * single writer may skip that check.
      *
-     * @throws IOException if it is not certain that the record was written; then the commit is not accepted
+     * @throws IOException if the write may have failed; the commit is not accepted then
      */
     void write(AcceptedCommit commit) throws IOException;
 
-    /** Where the record is, for messages. */
+    /** Where the record is stored, for messages. */
     String place();
 
-    /** How a person deletes the record, as a part of a sentence, such as "delete the file X". */
+    /** How the user can delete the record, as a sentence fragment such as "delete the file X". */
     String deletion();
 
-    /** Nothing is ever on record, so that every commit is followed. */
+    /** Returns a store that records nothing, so that every commit is accepted. */
     static AcceptedCommits none() {
         return new AcceptedCommits() {
             @Override

@@ -13,26 +13,26 @@ import org.eclipse.jgit.lib.ObjectReader;
 import org.eclipse.jgit.revwalk.RevCommit;
 
 /**
- * Searches the history of a commit for an ancestor, nearest generations first. It reads the parents from the commits
- * themselves: a list of shallow commits does not hide them, so that the parents of a single transferred commit count.
+ * Searches a commit's history for an ancestor, breadth first. Parents are read from the raw commit objects, so the list
+ * of shallow commits does not hide them, and even a single transferred commit reveals its parents.
  */
 public final class AncestorSearch {
-    /** About 20 MiB of memory. */
+    /** Bounds the search to about 20 MiB of memory. */
     public static final int MOST_COMMITS = 200_000;
 
-    private static final int LARGEST_COMMIT = 16 * 1024 * 1024;
+    private static final int MAX_COMMIT_BYTES = 16 * 1024 * 1024;
 
     private final ObjectReader objects;
     private final BooleanSupplier cancelled;
 
-    /** How a search ended. */
+    /** The outcome of a search. */
     public enum Result {
         FOUND,
         /** The whole history was searched. */
         NOT_FOUND,
-        /** A part of the history is not here. */
+        /** Part of the history is not available locally. */
         INCOMPLETE,
-        /** There are more than {@link #MOST_COMMITS}. */
+        /** The history has more than {@link #MOST_COMMITS} commits. */
         TOO_LONG,
         CANCELLED
     }
@@ -40,7 +40,7 @@ public final class AncestorSearch {
     /**
      * Creates a search.
      *
-     * @param cancelled asked for each commit
+     * @param cancelled checked for each commit
      */
     public AncestorSearch(ObjectReader objects, BooleanSupplier cancelled) {
         this.objects = objects;
@@ -48,29 +48,29 @@ public final class AncestorSearch {
     }
 
     /**
-     * Searches.
+     * Runs the search.
      *
-     * @throws MissingObjectException if the commit itself is not here
+     * @throws MissingObjectException if {@code commit} itself is not available locally
      */
     public Result run(ObjectId commit, ObjectId ancestor) throws IOException {
-        Set<ObjectId> seen = new HashSet<>();
-        Queue<ObjectId> next = new ArrayDeque<>();
-        add(commit, seen, next);
+        Set<ObjectId> visited = new HashSet<>();
+        Queue<ObjectId> queue = new ArrayDeque<>();
+        add(commit, visited, queue);
         boolean complete = true;
-        while (!next.isEmpty()) {
-            ObjectId current = next.remove();
+        while (!queue.isEmpty()) {
+            ObjectId current = queue.remove();
             if (current.equals(ancestor)) {
                 return Result.FOUND;
             }
             if (cancelled.getAsBoolean()) {
                 return Result.CANCELLED;
             }
-            if (seen.size() > MOST_COMMITS) {
+            if (visited.size() > MOST_COMMITS) {
                 return Result.TOO_LONG;
             }
             if (current.equals(commit) || objects.has(current, Constants.OBJ_COMMIT)) {
                 for (RevCommit parent : parents(current)) {
-                    add(parent.toObjectId(), seen, next);
+                    add(parent.toObjectId(), visited, queue);
                 }
             } else {
                 complete = false;
@@ -79,14 +79,14 @@ public final class AncestorSearch {
         return complete ? Result.NOT_FOUND : Result.INCOMPLETE;
     }
 
-    private static void add(ObjectId commit, Set<ObjectId> seen, Queue<ObjectId> next) {
-        if (seen.add(commit)) {
-            next.add(commit);
+    private static void add(ObjectId commit, Set<ObjectId> visited, Queue<ObjectId> queue) {
+        if (visited.add(commit)) {
+            queue.add(commit);
         }
     }
 
     private RevCommit[] parents(ObjectId commit) throws IOException {
-        return RevCommit.parse(objects.open(commit, Constants.OBJ_COMMIT).getCachedBytes(LARGEST_COMMIT))
+        return RevCommit.parse(objects.open(commit, Constants.OBJ_COMMIT).getCachedBytes(MAX_COMMIT_BYTES))
                 .getParents();
     }
 }

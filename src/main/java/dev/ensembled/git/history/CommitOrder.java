@@ -14,31 +14,31 @@ import java.util.Optional;
 import org.eclipse.jgit.lib.ObjectId;
 
 /**
- * The order in which the commits of a source may be accepted. It does not go backwards, unless the configuration allows that:
+ * Keeps a source from going back in history, unless the configuration allows that. The rules are:
  *
  * <ol>
- *   <li>without a record, or with the record of another repository or reference, any commit may be accepted;
+ *   <li>if no commit is recorded for this repository and reference, any commit may be accepted;
  *   <li>on a branch, a commit must be a descendant of the last accepted commit;
- *   <li>in a range of versions, the version must not be lower than the last accepted version;
- *   <li>a tag may be moved, and a commit that is configured by its id is always right;
- *   <li>the commit is on record before the first ensemble is changed by it, so that a daemon that is killed at any moment has
- *       on record what it may have accepted.
+ *   <li>in a version range, the version must not be lower than the last accepted version;
+ *   <li>a tag may be moved, and a commit configured by id is always accepted;
+ *   <li>a commit is recorded before it changes any ensemble, so the record covers everything that a killed daemon may
+ *       have applied.
  * </ol>
  *
- * <p>Methods may be called by different threads, one after the other.
+ * <p>Methods may be called by different threads, but not concurrently.
  */
 public final class CommitOrder {
-    /** A refusal may have cost a transfer, so the same question is not asked with every fetch. */
+    /** Checking ancestry may need a transfer, so a rejection is cached instead of rechecked on every fetch. */
     private static final Duration RETRY_INTERVAL = Duration.ofMinutes(10);
 
     private final GitSettings settings;
     private final AcceptedCommits record;
-    private volatile Optional<Refusal> refusal = Optional.empty();
+    private volatile Optional<Rejection> rejection = Optional.empty();
     private volatile Optional<AcceptedCommit> candidate = Optional.empty();
     private volatile Optional<AcceptedCommit> recorded = Optional.empty();
 
-    private record Refusal(String last, ObjectId commit, ExplainedException failure, Deadline until) {
-        boolean isOf(String recorded, Tip next) {
+    private record Rejection(String last, ObjectId commit, ExplainedException failure, Deadline until) {
+        boolean matches(String recorded, Tip next) {
             return last.equals(recorded) && commit.equals(next.commit()) && !until.passed();
         }
     }
@@ -49,10 +49,10 @@ public final class CommitOrder {
     }
 
     /**
-     * Requires that a commit may be accepted after the last accepted commit.
+     * Checks that a commit may follow the last accepted commit.
      *
-     * @return what people should know about it
-     * @throws ExplainedException if it may not be accepted, or if that cannot be found out
+     * @return notes about the commit for the user
+     * @throws ExplainedException if the commit may not be accepted, or that cannot be determined
      * @throws IOException if the history cannot be examined now
      */
     public List<String> require(Tip next, Descent.Proof proof) throws ExplainedException, IOException {
@@ -71,10 +71,11 @@ public final class CommitOrder {
     }
 
     /**
-     * Puts the commit on record that was required last; must be called before anything is changed by it. The record is not
-     * read again: the commit was not compared with a record that another daemon has written since then.
+     * Records the commit that last passed {@link #require}. Must be called before the commit changes anything. The
+     * record is deliberately not read again: the commit has not been checked against anything that a different daemon
+     * has written since.
      *
-     * @throws ExplainedException if it is not certain that it is on record; then the commit must not be accepted
+     * @throws ExplainedException if the write may have failed; the commit must then not be applied
      */
     public void accept() throws ExplainedException {
         if (candidate.isEmpty() || candidate.equals(recorded)) {
@@ -85,8 +86,8 @@ public final class CommitOrder {
             recorded = candidate;
         } catch (IOException e) {
             throw new ExplainedException(
-                    "Commit " + candidate.get().commit() + " cannot be put on record as accepted in " + record.place()
-                            + ": " + reason(e),
+                    "Commit " + candidate.get().commit() + " cannot be recorded as accepted in " + record.place() + ": "
+                            + reason(e),
                     "Make it writable; until then, the commit is not accepted.",
                     e);
         }
@@ -99,12 +100,12 @@ public final class CommitOrder {
             throw new ExplainedException(
                     "The last accepted commit cannot be read from " + record.place() + ": " + reason(e),
                     "Make it readable. If its content is damaged, " + record.deletion()
-                            + "; the next commit is then accepted whatever came before it.",
+                            + "; the next commit is then accepted regardless of its history.",
                     e);
         }
     }
 
-    /** A person who configures another repository or reference decides what follows. */
+    /** The record no longer applies once the user configures a different repository or reference. */
     private boolean applies(AcceptedCommit last) {
         return last.repository().equals(settings.url().identity())
                 && last.reference().equals(settings.reference().text());
@@ -130,30 +131,31 @@ public final class CommitOrder {
 
     private void requireDescent(AcceptedCommit last, Tip next, Descent.Proof proof)
             throws ExplainedException, IOException {
-        Optional<Refusal> before = refusal.filter(one -> one.isOf(last.commit(), next));
+        Optional<Rejection> before = rejection.filter(cached -> cached.matches(last.commit(), next));
         if (before.isPresent()) {
             throw before.get().failure();
         }
         Descent found = proof.of(next.commit(), ObjectId.fromString(last.commit()));
         if (!found.proven()) {
-            ExplainedException failure = refused(last.commit(), next.commit().name(), found);
-            refusal = Optional.of(new Refusal(last.commit(), next.commit(), failure, Deadline.in(RETRY_INTERVAL)));
+            ExplainedException failure =
+                    explainRejection(last.commit(), next.commit().name(), found);
+            rejection = Optional.of(new Rejection(last.commit(), next.commit(), failure, Deadline.in(RETRY_INTERVAL)));
             throw failure;
         }
     }
 
-    private ExplainedException refused(String last, String next, Descent found) {
-        String which = "commit " + next + " of " + settings.reference().text() + " in " + settings.url();
+    private ExplainedException explainRejection(String last, String next, Descent found) {
+        String subject = "commit " + next + " of " + settings.reference().text() + " in " + settings.url();
         if (found.unknown().isPresent()) {
             return new ExplainedException(
-                    "It cannot be proven that " + which + " is a descendant of the last accepted commit " + last + ": "
-                            + found.unknown().get(),
+                    "It cannot be proven that " + subject + " is a descendant of the last accepted commit " + last
+                            + ": " + found.unknown().get(),
                     "Push a merge commit whose parent is " + last + ", " + orAllow());
         }
         return new ExplainedException(
-                "The history was rewritten: " + which + " is not a descendant of the last accepted commit " + last
+                "The history was rewritten: " + subject + " is not a descendant of the last accepted commit " + last
                         + ", which stays in force",
-                "Push a descendant of " + last + " (undo a change by \"git revert\", not by a force push), "
+                "Push a descendant of " + last + " (undo a change with \"git revert\", not with a force push), "
                         + orAllow());
     }
 

@@ -1,2 +1,2 @@
-/** Whether the commit that is to be accepted comes after the last accepted commit, which is on record. */
+/** Records the last accepted commit, and checks that a new commit comes after it. */
 package dev.ensembled.git.history;

@@ -8,14 +8,14 @@ import org.eclipse.jgit.lib.ObjectInserter;
 import org.eclipse.jgit.transport.PackParser;
 
 /**
- * A repository that checks packs before it stores them. JGit limits what is pushed to it, but not what it fetches: it
- * resolves deltas in memory, whatever their size. This is the only place at which its fetch can be limited.
+ * A repository that checks packs before storing them. JGit limits pushes but not fetches, and resolves deltas in memory
+ * whatever their size. The inserter is the only place where a fetch can be limited.
  */
 final class CloneRepository extends FileRepository {
     private final PackLimits limits;
 
-    CloneRepository(BaseRepositoryBuilder<?, ?> place, PackLimits limits) throws IOException {
-        super(place);
+    CloneRepository(BaseRepositoryBuilder<?, ?> builder, PackLimits limits) throws IOException {
+        super(builder);
         this.limits = limits;
     }
 

@@ -3,14 +3,14 @@ package dev.ensembled.git.pack;
 import java.util.Arrays;
 
 /**
- * Computes how much memory it takes to resolve the objects of a pack that were sent as deltas to other objects. Deltas are
- * resolved depth first, and an object stays in memory until the last delta to it has been resolved. Objects are added in the
- * order of the pack, in which a base comes before a delta that refers to it by position.
+ * Computes the memory needed to resolve the deltas of a pack. Deltas are resolved depth first, and a base object stays
+ * in memory until its last delta has been resolved. Objects must be added in pack order, where a base precedes the
+ * deltas that refer to it by position.
  */
 final class DeltaMemory {
     private static final int NO_BASE = -1;
 
-    /** The assumed depth of a chain whose shape is not known, since its deltas refer to their bases by id. */
+    /** The assumed chain depth for deltas that refer to their base by id, since the real depth is unknown. */
     private static final int USUAL_DEPTH = 50;
 
     private long[] positions = new long[64];
@@ -27,7 +27,7 @@ final class DeltaMemory {
     }
 
     /**
-     * Adds a delta to an earlier object.
+     * Adds a delta against an earlier object.
      *
      * @param position the position of the delta
      * @param base the position of the earlier object
@@ -44,7 +44,7 @@ final class DeltaMemory {
         return true;
     }
 
-    /** Adds a delta to an object that is given by its id; its place in a chain is not known until all objects are hashed. */
+    /** Adds a delta whose base is given by id. Its place in a chain is unknown until all objects are hashed. */
     void deltaToNamed(long position, long baseSize, long size, long delta) {
         add(position, size, delta, NO_BASE);
         named++;
@@ -74,7 +74,7 @@ final class DeltaMemory {
             }
         }
         long peak = largestNamed * Math.min(named, USUAL_DEPTH);
-        long[] above = new long[count]; // what its bases keep in memory while it is resolved
+        long[] above = new long[count]; // the memory held by an object's bases while it is resolved
         for (int index = 0; index < count; index++) {
             int base = bases[index];
             if (base != NO_BASE) {

@@ -3,7 +3,7 @@ package dev.ensembled.git.pack;
 import java.util.List;
 import org.eclipse.jgit.transport.FilterSpec;
 
-/** How much of a commit is requested. A server may not support filters, or may not allow all of them. */
+/** How much of a commit to request. A server may support only some filters, or none. */
 public enum FetchFilter {
     /** All directories, and the files below the configured directory that are not too large. */
     DIRECTORY,
@@ -11,7 +11,7 @@ public enum FetchFilter {
     SMALL_FILES,
     EVERYTHING;
 
-    /** Larger files hold no specs: a reader of the files has a lower limit of its own. */
+    /** Larger files cannot be specs, whose size limit is lower. */
     public static final int LARGEST_FILE = 4 * 1024 * 1024;
 
     /** The order in which to try the filters for a configured directory. */

@@ -25,15 +25,16 @@ import org.eclipse.jgit.transport.Transport;
 import org.jboss.logging.Logger;
 
 /**
- * Finds out whether a transferred commit is a descendant of an earlier one, with as little transfer as possible:
+ * Determines whether a transferred commit is a descendant of an earlier one, transferring as little as possible:
  *
  * <ol>
- *   <li>the transferred commit names its parents, so a push of one commit, or of a merge, costs nothing;
- *   <li>otherwise the history is transferred in steps, each sixteen times as deep as the one before, until the earlier commit
- *       appears or there is no more: commits without their files, or if the server does not allow that, with what changed.
+ *   <li>The transferred commit names its parents, so a push of a single commit or a merge needs no transfer.
+ *   <li>Otherwise the history is fetched in steps, each sixteen times deeper than the last, until the earlier commit
+ *       appears or the history ends. Commits are fetched without their files if the server allows that, and otherwise
+ *       with the changed files.
  * </ol>
  *
- * <p>The history is kept apart from the clone, whose commits must be complete, and is deleted afterwards.
+ * <p>The clone's commits must be complete, so the history goes into a separate, temporary repository.
  */
 public final class HistoryFetch {
     private static final Logger LOG = Logger.getLogger(HistoryFetch.class);
@@ -60,38 +61,38 @@ public final class HistoryFetch {
     }
 
     /**
-     * Examines the history of the commit that was transferred last.
+     * Examines the history of the last transferred commit.
      *
      * @throws IOException if the server cannot be reached, or the clone is damaged
      */
     public Descent of(ObjectId commit, ObjectId ancestor) throws IOException {
-        Optional<Descent> known = search(clone, commit, ancestor);
-        if (known.isPresent()) {
-            return known.get();
+        Optional<Descent> result = search(clone, commit, ancestor);
+        if (result.isPresent()) {
+            return result.get();
         }
         try {
             for (int depth : DEPTHS) {
-                known = transferred(commit, ancestor, depth);
-                if (known.isPresent()) {
-                    return known.get();
+                result = fetchAndSearch(commit, ancestor, depth);
+                if (result.isPresent()) {
+                    return result.get();
                 }
             }
             return Descent.unknown("they are more than " + DEPTHS[DEPTHS.length - 1] + " generations apart");
         } catch (TransportException e) {
             return undecided(e);
         } finally {
-            LocalClone.deleteBeside(clone);
+            LocalClone.deleteTemporary(clone);
         }
     }
 
     /**
-     * Transfers the history to a depth, and searches it. Each time into a new repository: with the commits of a previous step,
-     * the requests would list them all, which JGit cannot do by protocol version 0.
+     * Fetches the history to the given depth, and searches it. Each step uses a new repository: otherwise the request
+     * would list all commits of the previous step, which JGit cannot do with protocol version 0.
      */
-    private Optional<Descent> transferred(ObjectId commit, ObjectId ancestor, int depth) throws IOException {
-        try (Repository history = LocalClone.beside(clone, limits)) {
+    private Optional<Descent> fetchAndSearch(ObjectId commit, ObjectId ancestor, int depth) throws IOException {
+        try (Repository history = LocalClone.createTemporary(clone, limits)) {
             history.getObjectDatabase().setShallowCommits(Set.of(commit));
-            point(history, commit);
+            setTip(history, commit);
             transfer(history, commit, depth);
             return search(history, commit, ancestor);
         }
@@ -103,15 +104,15 @@ public final class HistoryFetch {
             return Descent.unknown(
                     "the history between them exceeds a limit: " + limit.get().getMessage());
         }
-        if (ShallowFetch.isRefusal(failure)) {
+        if (ShallowFetch.isRejection(failure)) {
             return Descent.unknown(
                     "the server refuses to send the history: " + DisplayText.oneLine(failure.getMessage()));
         }
         throw failure;
     }
 
-    private Optional<Descent> search(Repository in, ObjectId commit, ObjectId ancestor) throws IOException {
-        try (ObjectReader objects = in.newObjectReader()) {
+    private Optional<Descent> search(Repository repository, ObjectId commit, ObjectId ancestor) throws IOException {
+        try (ObjectReader objects = repository.newObjectReader()) {
             return switch (new AncestorSearch(objects, monitor::isCancelled).run(commit, ancestor)) {
                 case FOUND -> Optional.of(Descent.PROVEN);
                 case NOT_FOUND -> Optional.of(Descent.EXCLUDED);
@@ -124,20 +125,20 @@ public final class HistoryFetch {
         }
     }
 
-    private static void point(Repository history, ObjectId commit) throws IOException {
+    private static void setTip(Repository history, ObjectId commit) throws IOException {
         RefUpdate update = history.updateRef(TIP);
         update.setNewObjectId(commit);
         update.forceUpdate();
     }
 
-    /** A filter that the server refused is not tried again. */
+    /** Tries the filters in order. A filter that the server rejected is not used again. */
     private void transfer(Repository history, ObjectId commit, int depth) throws IOException {
         while (true) {
             try {
                 transfer(history, commit, depth, filters.get(0));
                 return;
             } catch (TransportException e) {
-                if (filters.size() == 1 || !ShallowFetch.isRefusal(e)) {
+                if (filters.size() == 1 || !ShallowFetch.isRejection(e)) {
                     throw e;
                 }
                 filters = filters.subList(1, filters.size());

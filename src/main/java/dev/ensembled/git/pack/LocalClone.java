@@ -19,14 +19,14 @@ import org.eclipse.jgit.util.FileUtils;
 import org.jboss.logging.Logger;
 
 /**
- * The bare clone of the newest commit on disk. It only saves transfers: in any doubt it is deleted and fetched again. Used by one
- * thread at a time.
+ * The bare on-disk clone of the newest commit. It is only a cache: when in doubt, it is deleted and fetched again. Used
+ * by one thread at a time.
  */
 public final class LocalClone {
     private static final Logger LOG = Logger.getLogger(LocalClone.class);
 
-    /** Each fetch adds a pack; a new clone is simpler than a garbage collection, and costs one shallow fetch. */
-    private static final int MOST_PACKS = 50;
+    /** Each fetch adds a pack. Cloning again is simpler than garbage collection, and costs one shallow fetch. */
+    private static final int MAX_PACKS = 50;
 
     private static final String SECTION = "ensembled";
 
@@ -37,7 +37,7 @@ public final class LocalClone {
     /**
      * Creates a clone in a directory.
      *
-     * @param contents identifies the repository, reference and path; a clone with other contents is deleted
+     * @param contents identifies the repository, reference and path; an existing clone that does not match is deleted
      */
     LocalClone(Path cacheDirectory, PackLimits limits, String contents) {
         this.directory = cacheDirectory.resolve("clone.git").toFile();
@@ -53,12 +53,12 @@ public final class LocalClone {
                 settings.url() + " " + settings.reference().cloneName() + " " + settings.path());
     }
 
-    /** Opens the clone; creates a new clone if there is none that can be used. */
+    /** Opens the clone, or creates a new one if there is no usable clone. */
     public Repository open() throws IOException {
         try {
             Repository repository = existing();
             boolean same = contents.equals(repository.getConfig().getString(SECTION, null, "contents"));
-            if (same && packs().length <= MOST_PACKS && bytes() <= limits.bytes()) {
+            if (same && packs().length <= MAX_PACKS && bytes() <= limits.bytes()) {
                 return repository;
             }
             repository.close();
@@ -109,7 +109,7 @@ public final class LocalClone {
         return packs().length == 0;
     }
 
-    /** The extent of the last transfer; objects outside of it were left out on purpose. */
+    /** Returns the filter of the last transfer. Objects that it excludes are missing on purpose. */
     public static FetchFilter extent(Repository clone) {
         String recorded = clone.getConfig().getString(SECTION, null, "extent");
         return Arrays.stream(FetchFilter.values())
@@ -123,14 +123,14 @@ public final class LocalClone {
         clone.getConfig().save();
     }
 
-    /** The files that the server left out of the clone because of their size, and that a reader would have read. */
+    /** Returns the files that would have been read, but that the server omitted because of their size. */
     public static Set<ObjectId> leftOut(Repository clone) {
         return Arrays.stream(clone.getConfig().getStringList(SECTION, null, "leftOut"))
                 .map(ObjectId::fromString)
                 .collect(Collectors.toSet());
     }
 
-    /** Records these files, so that a later reader does not take the clone for damaged. */
+    /** Records the omitted files, so that a later reader does not mistake the clone for damaged. */
     public static void leftOut(Repository clone, Set<ObjectId> files) throws IOException {
         clone.getConfig()
                 .setStringList(
@@ -141,23 +141,23 @@ public final class LocalClone {
         clone.getConfig().save();
     }
 
-    /** Opens an empty repository beside the clone that reads its objects, for one question; replaces what was there. */
-    static Repository beside(Repository clone, PackLimits limits) throws IOException {
-        deleteBeside(clone);
-        FileRepositoryBuilder place = new FileRepositoryBuilder()
+    /** Creates an empty temporary repository that shares the clone's objects, replacing any previous one. */
+    static Repository createTemporary(Repository clone, PackLimits limits) throws IOException {
+        deleteTemporary(clone);
+        FileRepositoryBuilder builder = new FileRepositoryBuilder()
                 .setBare()
-                .setGitDir(besideOf(clone))
+                .setGitDir(temporaryDirectory(clone))
                 .addAlternateObjectDirectory(new File(clone.getDirectory(), "objects"));
-        Repository repository = new CloneRepository(place.setup(), limits);
+        Repository repository = new CloneRepository(builder.setup(), limits);
         repository.create(true);
         return repository;
     }
 
-    static void deleteBeside(Repository clone) throws IOException {
-        delete(besideOf(clone));
+    static void deleteTemporary(Repository clone) throws IOException {
+        delete(temporaryDirectory(clone));
     }
 
-    private static File besideOf(Repository clone) {
+    private static File temporaryDirectory(Repository clone) {
         return new File(clone.getDirectory().getParentFile(), "history.git");
     }
 

@@ -5,20 +5,20 @@ import dev.ensembled.git.failure.LimitExceededException;
 /**
  * The limits of one transfer. All sizes are in bytes.
  *
- * @param bytes the size of the pack as it is sent; the pack is stored on disk beside the previous pack
+ * @param bytes the size of the pack as sent; it is stored on disk next to the previous pack
  * @param objects the number of objects; each takes some memory while the pack is indexed
  * @param tree the size of the largest tree, commit or tag; each is held in memory
- * @param memory the memory for objects that were sent as deltas, while they are resolved
+ * @param memory the memory for resolving deltas
  */
 public record PackLimits(long bytes, int objects, long tree, long memory) {
     private static final long MIB = 1024 * 1024;
 
-    /** The limits of this process: deltas may use a quarter of its heap, which leaves enough memory for everything else. */
+    /** The default limits. Deltas may use a quarter of the heap, which leaves enough for everything else. */
     public static PackLimits ofThisProcess() {
         return new PackLimits(384 * MIB, 500_000, 16 * MIB, Runtime.getRuntime().maxMemory() / 4);
     }
 
-    /** The limits of a transfer that only has to show how two commits are related; ten thousand commits take a few MiB. */
+    /** The limits for an ancestry check. Ten thousand commits take a few MiB. */
     public static PackLimits ofHistory() {
         return new PackLimits(32 * MIB, 200_000, 16 * MIB, Runtime.getRuntime().maxMemory() / 4);
     }

@@ -9,12 +9,13 @@ import java.util.zip.Inflater;
 import org.eclipse.jgit.internal.storage.pack.BinaryDelta;
 
 /**
- * The stream of a pack, which refuses the pack as soon as it is known to exceed a limit: before the reader of the pack sees a
- * size that it would allocate, and before it resolves deltas. JGit's own limit is no replacement. It applies to every object,
- * although a large file needs no memory unless it is sent as a delta or is the base of one, and JGit reads a base before it
- * compares any size with the limit.
+ * A stream that rejects a pack as soon as it is known to exceed a limit, before the pack parser allocates memory for an
+ * object or resolves deltas.
  *
- * <p>The check needs constant memory except for a few numbers per object. All other errors are left to the reader.
+ * <p>JGit's own limit is not sufficient. It applies to every object, although a large file needs memory only as a delta
+ * or a delta's base. JGit also reads a base before it compares any size with the limit.
+ *
+ * <p>The check needs only a few numbers per object. All other errors are left to the parser.
  */
 final class PackScan extends FilterInputStream {
     private static final String SIGNATURE = "PACK";
@@ -32,12 +33,12 @@ final class PackScan extends FilterInputStream {
     private final DeltaMemory costs = new DeltaMemory();
     private final Inflater inflater = new Inflater();
     private final byte[] scratch = new byte[16 * 1024];
-    private final byte[] delta = new byte[DELTA_HEADER + 2]; // the zeros at the end stop the reader of both sizes
+    private final byte[] delta = new byte[DELTA_HEADER + 2]; // trailing zeros terminate both sizes
     private State state = State.PACK_HEADER;
     private long position;
-    private long left;
+    private long remainingObjects;
     private long start;
-    private int inState;
+    private int bytesInState;
     private int type;
     private long size;
     private int shift;
@@ -61,8 +62,8 @@ final class PackScan extends FilterInputStream {
 
     @Override
     public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+        byte[] single = new byte[1];
+        return read(single, 0, 1) < 0 ? -1 : single[0] & 0xff;
     }
 
     @Override
@@ -94,19 +95,19 @@ final class PackScan extends FilterInputStream {
         position += end - at;
     }
 
-    /** Takes one byte that is not part of the data of an object. */
+    /** Consumes one byte that is not object data. */
     private void step(int value) throws IOException {
         switch (state) {
             case PACK_HEADER -> packHeader(value);
             case OBJECT_HEADER -> objectHeader(value);
             case BASE_OFFSET -> baseOffset(value);
             case BASE_ID -> {
-                if (++inState == ID) {
-                    data();
+                if (++bytesInState == ID) {
+                    beginData();
                 }
             }
             default -> {
-                if (++inState == TRAILER) {
+                if (++bytesInState == TRAILER) {
                     state = State.IGNORED;
                 }
             }
@@ -114,35 +115,35 @@ final class PackScan extends FilterInputStream {
     }
 
     private void packHeader(int value) throws IOException {
-        if (inState < SIGNATURE.length() && value != SIGNATURE.charAt(inState)) {
-            state = State.IGNORED; // not a pack: the reader reports that
+        if (bytesInState < SIGNATURE.length() && value != SIGNATURE.charAt(bytesInState)) {
+            state = State.IGNORED; // not a pack; the parser reports that
             return;
         }
-        inState++;
-        if (inState > HEADER - 4) {
-            left = (left << 8) | value;
+        bytesInState++;
+        if (bytesInState > HEADER - 4) {
+            remainingObjects = (remainingObjects << 8) | value;
         }
-        if (inState == HEADER) {
-            limits.objects(left);
+        if (bytesInState == HEADER) {
+            limits.objects(remainingObjects);
             nextObject();
         }
     }
 
     private void nextObject() throws IOException {
-        inState = 0;
+        bytesInState = 0;
         start = position;
-        if (left == 0) {
+        if (remainingObjects == 0) {
             state = State.TRAILER;
             inflater.end();
             limits.memory(costs.peak(), costs.largest());
         } else {
             state = State.OBJECT_HEADER;
-            left--;
+            remainingObjects--;
         }
     }
 
     private void objectHeader(int value) throws IOException {
-        if (inState++ == 0) {
+        if (bytesInState++ == 0) {
             type = (value >> 4) & 7;
             size = value & 15;
             shift = 4;
@@ -156,7 +157,7 @@ final class PackScan extends FilterInputStream {
             }
             return;
         }
-        inState = 0;
+        bytesInState = 0;
         if (type == OFFSET_DELTA) {
             state = State.BASE_OFFSET;
         } else if (type == NAMED_DELTA) {
@@ -165,18 +166,18 @@ final class PackScan extends FilterInputStream {
             if (type != BLOB) {
                 limits.tree(size);
             }
-            data();
+            beginData();
         }
     }
 
     private void baseOffset(int value) {
-        base = inState++ == 0 ? value & 0x7f : ((base + 1) << 7) | (value & 0x7f);
+        base = bytesInState++ == 0 ? value & 0x7f : ((base + 1) << 7) | (value & 0x7f);
         if ((value & 0x80) == 0) {
-            data();
+            beginData();
         }
     }
 
-    private void data() {
+    private void beginData() {
         state = State.DATA;
         inflater.reset();
         Arrays.fill(delta, (byte) 0);
@@ -194,13 +195,13 @@ final class PackScan extends FilterInputStream {
                 deltaBytes += header;
             } while (count > 0 && inflater.getBytesWritten() <= size);
         } catch (DataFormatException e) {
-            state = State.IGNORED; // the reader finds this error too, and reports it
+            state = State.IGNORED; // the parser reports this error
             return 0;
         }
         int used = length - inflater.getRemaining();
         position += used;
         if (inflater.finished()) {
-            object();
+            recordObject();
             nextObject();
         } else if (used == 0 || inflater.getBytesWritten() > size) {
             state = State.IGNORED;
@@ -208,7 +209,7 @@ final class PackScan extends FilterInputStream {
         return used;
     }
 
-    private void object() throws IOException {
+    private void recordObject() throws IOException {
         if (type != OFFSET_DELTA && type != NAMED_DELTA) {
             costs.whole(start, size);
             return;
@@ -223,7 +224,7 @@ final class PackScan extends FilterInputStream {
         }
     }
 
-    /** Whether both sizes end within the bytes that are kept: a size can be padded to any length, and hide the next one. */
+    /** Whether both sizes end within the buffered bytes. A size can be padded to any length to hide the next one. */
     private boolean hasBothSizes() {
         int ends = 0;
         for (int i = 0; i < deltaBytes; i++) {

@@ -34,18 +34,18 @@ import org.eclipse.jgit.treewalk.TreeWalk;
 import org.jboss.logging.Logger;
 
 /**
- * Transfers the newest commit of the reference, and only the parts that are read, as far as the server supports filters:
+ * Transfers the newest commit of the reference. If the server supports filters, only the parts that will be read are
+ * transferred. The options, in order of preference:
  *
  * <ol>
- *   <li>first its directories without files, then the files below the configured directory except large ones, and the
- *       kustomizations above it;
- *   <li>if the server does not allow that: all files except large ones;
- *   <li>otherwise everything.
+ *   <li>the trees, followed by the small files below the configured directory and the kustomizations above it;
+ *   <li>all files except large ones;
+ *   <li>everything.
  * </ol>
  *
- * <p>The ref of the clone is updated only when all wanted parts of the commit are there, so that a commit which a later
- * transfer reports to the server as present is complete. Files that are missing then were left out because of their size.
- * History is not requested; see {@link HistoryFetch}.
+ * <p>The clone's ref is updated only after all requested parts have arrived, so any commit that a later transfer
+ * reports to the server as present is complete. Files that are still missing were omitted because of their size. For
+ * the history, see {@link HistoryFetch}.
  */
 public final class ShallowFetch {
     private static final Logger LOG = Logger.getLogger(ShallowFetch.class);
@@ -56,8 +56,9 @@ public final class ShallowFetch {
     private final ProgressMonitor monitor;
 
     /**
-     * Whether the server may send deltas to objects of the clone. Git's own server sends only what changed since a shallow
-     * commit if it may. Such deltas are resolved in memory, so if that exceeds the limit, the transfer is repeated without them.
+     * Whether to request a thin pack, whose deltas may refer to objects in the clone. Git's server then sends only the
+     * changes since a shallow commit. If resolving these deltas exceeds the memory limit, the transfer is retried
+     * without a thin pack.
      */
     private boolean thin;
 
@@ -73,7 +74,7 @@ public final class ShallowFetch {
         this.monitor = monitor;
     }
 
-    /** Transfers the newest commit and returns it; it may be newer than the commit that the server reported before. */
+    /** Transfers and returns the newest commit, which may be newer than the one that the server last advertised. */
     public Tip run(boolean fresh) throws IOException {
         thin = !fresh;
         try {
@@ -89,12 +90,12 @@ public final class ShallowFetch {
 
     private Tip transfer(boolean fresh) throws IOException {
         List<FetchFilter> all = FetchFilter.toTry(settings.path());
-        List<FetchFilter> left =
+        List<FetchFilter> remaining =
                 fresh ? all : all.subList(Math.max(0, all.indexOf(LocalClone.extent(local))), all.size());
-        for (FetchFilter extent : left) {
+        for (FetchFilter extent : remaining) {
             Optional<Tip> commit = attempt(extent, extent == FetchFilter.EVERYTHING);
             if (commit.isPresent()) {
-                return done(commit.get(), extent);
+                return updateRef(commit.get(), extent);
             }
         }
         throw new IllegalStateException("transfer without a filter neither completed nor refused");
@@ -109,7 +110,7 @@ public final class ShallowFetch {
                         case EVERYTHING -> tip(FilterSpec.NO_FILTER);
                     });
         } catch (TransportException e) {
-            if (last || !isRefusal(e)) {
+            if (last || !isRejection(e)) {
                 throw e;
             }
             LogEntry.of("git filter refused")
@@ -120,8 +121,8 @@ public final class ShallowFetch {
         }
     }
 
-    /** Whether the server answered and refused the request. */
-    static boolean isRefusal(Throwable failure) {
+    /** Whether the server responded and rejected the request. */
+    static boolean isRejection(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof PackProtocolException || cause instanceof RemoteRepositoryException) {
                 return true;
@@ -139,14 +140,17 @@ public final class ShallowFetch {
                     List<ObjectId> wanted = new ArrayList<>(List.of(found.getObjectId(0)));
                     wanted.addAll(kustomizationsAbove(walk.getObjectReader(), parsed, settings.path())
                             .values());
-                    objects(wanted);
+                    fetchObjects(wanted);
                 }
             }
         }
         return tip;
     }
 
-    /** The only files outside of a directory that are transferred, by their paths: they may use a file in it as a patch. */
+    /**
+     * Returns the kustomizations above a directory, by path. They are the only files transferred from outside the
+     * directory, because they may use one of its files as a patch.
+     */
     public static Map<String, ObjectId> kustomizationsAbove(ObjectReader objects, RevCommit commit, String directory)
             throws IOException {
         Map<String, ObjectId> files = new TreeMap<>();
@@ -174,7 +178,7 @@ public final class ShallowFetch {
         }
     }
 
-    private void objects(List<ObjectId> ids) throws IOException {
+    private void fetchObjects(List<ObjectId> ids) throws IOException {
         try (Transport transport = connector.open(local);
                 FetchConnection connection = open(transport, FetchFilter.smallFiles())) {
             List<Ref> wanted = ids.stream()
@@ -191,7 +195,7 @@ public final class ShallowFetch {
         return transport.openFetch(List.of(settings.reference().listed()));
     }
 
-    private Tip done(Tip tip, FetchFilter extent) throws IOException {
+    private Tip updateRef(Tip tip, FetchFilter extent) throws IOException {
         LocalClone.extent(local, extent);
         RefUpdate update = local.updateRef(settings.reference().cloneRef());
         update.setNewObjectId(tip.commit());

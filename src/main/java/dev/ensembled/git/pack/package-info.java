@@ -1,2 +1,2 @@
-/** The local clone, what is transferred into it, and the check of each pack before Git reads it. */
+/** The local clone, transfers into it, and the size checks that run before JGit parses a pack. */
 package dev.ensembled.git.pack;

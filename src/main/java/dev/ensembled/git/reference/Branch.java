@@ -58,7 +58,7 @@ public record Branch(String name) implements Reference {
                 : new NotFound(
                         what,
                         "",
-                        "Push this branch, or configure an existing branch: " + NotFound.some(branches) + ".");
+                        "Push this branch, or configure an existing branch: " + NotFound.abbreviate(branches) + ".");
     }
 
     @Override

@@ -25,7 +25,7 @@ public record FixedCommit(String name) implements Reference {
         }
         if (name.length() == SHA_256) {
             throw new IllegalArgumentException("the commit id " + name
-                    + " is of a repository in the object format SHA-256, which is not supported: use a repository in the"
+                    + " is from a repository with the object format SHA-256, which is not supported: use a repository in the"
                     + " SHA-1 object format");
         }
         if (name.length() != Constants.OBJECT_ID_STRING_LENGTH) {
@@ -45,13 +45,13 @@ public record FixedCommit(String name) implements Reference {
         return "commit=" + name;
     }
 
-    /** What is transferred of a commit is also of use for another commit. */
+    /** All fixed commits share a clone, because objects transferred for one commit are useful for the next. */
     @Override
     public String cloneName() {
         return kind();
     }
 
-    /** A short list, since it is not used. */
+    /** The list of refs is not needed, so request a short one. */
     @Override
     public RefSpec listed() {
         return new RefSpec(Constants.HEAD);
@@ -81,7 +81,7 @@ public record FixedCommit(String name) implements Reference {
                 "Check the id with \"git rev-parse\", and push a branch or a tag that contains the commit.");
     }
 
-    /** The configuration says which commit it is, so nothing else can have changed it. */
+    /** Only a configuration change can select a different commit, so any move is allowed. */
     @Override
     public Movement movement(String commit, Optional<String> tag, Tip next) {
         return Movement.forward(List.of());

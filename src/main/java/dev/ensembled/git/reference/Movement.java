@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a change from the last accepted commit to another commit means for the reference.
+ * Classifies the move of a reference from the last accepted commit to a new commit.
  *
- * @param mustDescend whether the commit must be a descendant of the last accepted commit
- * @param backwards why this is a step back; empty if it is none
- * @param notes what people should know about the change
+ * @param mustDescend whether the new commit must be a descendant of the last accepted commit
+ * @param backwards why the move goes backwards; empty if it does not
+ * @param notes notes about the move for the user
  */
 public record Movement(boolean mustDescend, Optional<String> backwards, List<String> notes) {
     public Movement {
@@ -23,8 +23,8 @@ public record Movement(boolean mustDescend, Optional<String> backwards, List<Str
         return new Movement(true, Optional.empty(), List.of());
     }
 
-    static Movement back(String why) {
-        return new Movement(false, Optional.of(why), List.of());
+    static Movement back(String reason) {
+        return new Movement(false, Optional.of(reason), List.of());
     }
 
     static String moved(String tag, String from, Tip to) {

@@ -4,17 +4,17 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Why a repository has no commit for a reference.
+ * Explains why a reference was not found in a repository.
  *
- * @param what what is missing, without the repository
- * @param detail what the repository has instead, to follow the name of the repository; may be empty
- * @param toDo what a person can do about it
+ * @param what the missing reference, without the repository's name
+ * @param detail text to append to the repository's name, saying what exists instead; may be empty
+ * @param toDo what the user can do about it
  */
 public record NotFound(String what, String detail, String toDo) {
     private static final int SHOWN = 10;
 
-    /** The first names, and how many more there are. */
-    static String some(List<String> names) {
+    /** Lists the first few names, and counts the rest. */
+    static String abbreviate(List<String> names) {
         String rest = names.size() > SHOWN ? " and " + (names.size() - SHOWN) + " more" : "";
         return names.stream().limit(SHOWN).collect(Collectors.joining(", ")) + rest;
     }

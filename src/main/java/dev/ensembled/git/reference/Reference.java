@@ -8,14 +8,14 @@ import org.eclipse.jgit.lib.Ref;
 import org.eclipse.jgit.transport.RefSpec;
 
 /**
- * What the Git source follows. The kinds have the names of Flux's {@code GitRepository}: branch, tag, semver, commit. An
- * invalid reference causes an {@link IllegalArgumentException} that says what to write instead.
+ * The reference that a Git source follows. The kinds are named as in Flux's {@code GitRepository}: branch, tag, semver
+ * and commit. An invalid reference causes an {@link IllegalArgumentException} that says how to correct it.
  */
 public sealed interface Reference permits Branch, Tag, VersionRange, FixedCommit {
-    /** The commit of the clone that was transferred last, for references that are no branch. */
+    /** The clone's ref for the last transferred commit, unless a branch is followed. */
     String CLONE_REF = "refs/ensembled/followed";
 
-    /** The kind, as in the name of its setting. */
+    /** The kind of reference, named after its setting. */
     String kind();
 
     /** The reference as it is configured. */
@@ -27,10 +27,10 @@ public sealed interface Reference permits Branch, Tag, VersionRange, FixedCommit
      */
     String origin();
 
-    /** Which refs to ask a server for, to find the commit. */
+    /** The refs to request from the server to find the commit. */
     RefSpec listed();
 
-    /** Which refs to ask a server for, to say what exists instead. */
+    /** The refs to request from the server to suggest alternatives if the commit is not found. */
     RefSpec alternatives();
 
     /** The commit, if it is known without a list of refs. */
@@ -38,26 +38,26 @@ public sealed interface Reference permits Branch, Tag, VersionRange, FixedCommit
         return Optional.empty();
     }
 
-    /** Finds the commit in a list of refs, which may contain other refs too; empty if it is not there. */
+    /** Finds the commit in a list of refs, which may also contain unrelated refs. */
     Optional<Tip> find(Collection<Ref> refs);
 
-    /** Says that the commit is not there, given the names of all refs of {@link #alternatives}. */
+    /** Explains that the commit was not found, given the names of the refs that match {@link #alternatives}. */
     NotFound notFound(Collection<String> refs);
 
     /**
-     * What it means to accept a commit after another one.
+     * Classifies the move from the last accepted commit to {@code next}.
      *
-     * @param commit the last accepted commit of this reference, not the same as the next
-     * @param tag the tag from which it was accepted
+     * @param commit the last accepted commit of this reference, which differs from {@code next}
+     * @param tag the tag from which that commit was accepted
      */
     Movement movement(String commit, Optional<String> tag, Tip next);
 
-    /** Whether the commit is that of a tag, which may be signed. */
+    /** Whether the commit comes from a tag, which may be signed. */
     default boolean followsTags() {
         return false;
     }
 
-    /** What people should know about a commit while it is followed. */
+    /** Notes for the user about the commit that is being followed. */
     default List<String> notes(Tip followed) {
         return List.of();
     }
@@ -65,12 +65,12 @@ public sealed interface Reference permits Branch, Tag, VersionRange, FixedCommit
     /** Whether a push to this ref may change which commit is followed. */
     boolean movesWith(String ref);
 
-    /** The ref in the local clone that points to the commit that was transferred last. */
+    /** The ref in the local clone that points to the last transferred commit. */
     default String cloneRef() {
         return CLONE_REF;
     }
 
-    /** Identifies clones: two references with the same one can use the same clone. */
+    /** References with the same clone name can share a clone. */
     default String cloneName() {
         return text();
     }
@@ -80,7 +80,7 @@ public sealed interface Reference permits Branch, Tag, VersionRange, FixedCommit
         return kind() + " \"" + name() + "\"";
     }
 
-    /** The names below a prefix, without it. */
+    /** Returns the names that start with a prefix, with the prefix removed. */
     static List<String> below(String prefix, Collection<String> refs) {
         return refs.stream()
                 .filter(ref -> ref.startsWith(prefix))
@@ -89,7 +89,7 @@ public sealed interface Reference permits Branch, Tag, VersionRange, FixedCommit
                 .toList();
     }
 
-    /** The spec for all tags. */
+    /** The refspec for all tags. */
     static RefSpec allTags() {
         return new RefSpec(Constants.R_TAGS + "*:" + Constants.R_TAGS + "*");
     }

@@ -9,7 +9,7 @@ import org.eclipse.jgit.lib.Repository;
 import org.eclipse.jgit.transport.RefSpec;
 
 /**
- * The commit of a tag. A tag that is moved is followed, and reported.
+ * The commit of a tag. If the tag is moved, the source follows it and reports the move.
  *
  * @param name the name of the tag, without {@code refs/tags/}
  */
@@ -55,7 +55,8 @@ public record Tag(String name) implements Reference {
         List<String> tags = Reference.below(Constants.R_TAGS, refs);
         return tags.isEmpty()
                 ? new NotFound(what, "; the repository has no tags", "Push this tag: git push origin " + name + ".")
-                : new NotFound(what, "", "Push this tag, or configure an existing tag: " + NotFound.some(tags) + ".");
+                : new NotFound(
+                        what, "", "Push this tag, or configure an existing tag: " + NotFound.abbreviate(tags) + ".");
     }
 
     @Override

@@ -14,12 +14,12 @@ import org.semver4j.range.RangeList;
 import org.semver4j.range.RangeListFactory;
 
 /**
- * The tag with the highest version in a range, by Semantic Versioning 2.0. Tags may begin with {@code v}; tags that are no
- * versions are ignored. If two tags have the same version (with and without {@code v}, or with other build metadata), the
- * last one in the order of their characters is followed. Prereleases count only in an alternative that names one ({@code
- * >=1.0.0-0}).
+ * The tag with the highest version in a range, according to Semantic Versioning 2.0. Tags may begin with {@code v}, and
+ * tags that are not versions are ignored. If two tags have the same version (with and without {@code v}, or with
+ * different build metadata), the lexicographically last one wins. Prereleases match only an alternative that names a
+ * prerelease ({@code >=1.0.0-0}).
  *
- * @param name the range as {@link #normalized}
+ * @param name the {@link #normalized} range
  */
 public record VersionRange(String name) implements Reference {
     private static final String NUMBER = "(?:0|[1-9]\\d{0,8}|[xX*])";
@@ -29,19 +29,19 @@ public record VersionRange(String name) implements Reference {
             + "(?: (?:[<>]=?|[=~^])?" + VERSION + ")*)";
     private static final Pattern RANGE = Pattern.compile(COMPARATORS + "(?: \\|\\| " + COMPARATORS + ")*");
     private static final Pattern PRERELEASE = Pattern.compile("\\d-[0-9A-Za-z]");
-    private static final int LONGEST = 200;
-    private static final Comparator<Tagged> ORDER =
-            Comparator.comparing(Tagged::version).thenComparing(one -> one.tip().ref());
+    private static final int MAX_LENGTH = 200;
+    private static final Comparator<Tagged> ORDER = Comparator.comparing(Tagged::version)
+            .thenComparing(tagged -> tagged.tip().ref());
 
-    /** Checks the range as a whole, since the library leaves out what it does not understand. */
+    /** Validates the whole range, because the library silently skips parts that it does not understand. */
     public VersionRange {
         String given = name;
-        name = name.length() > LONGEST ? "" : normalized(name);
+        name = name.length() > MAX_LENGTH ? "" : normalized(name);
         if (!RANGE.matcher(name).matches()
                 || alternatives(name).stream().anyMatch(range -> range.get().isEmpty())) {
             throw new IllegalArgumentException(
                     "invalid range of versions \""
-                            + given.substring(0, Math.min(given.length(), LONGEST))
+                            + given.substring(0, Math.min(given.length(), MAX_LENGTH))
                             + "\": expected a range such as \">=1.2.0 <2.0.0\", \"~1.4\", \"^1.2.3\" or \"1.x\"; alternatives are"
                             + " separated by ||, and prereleases are included by a range that names one, such as \">=1.2.0-0\"");
         }
@@ -76,7 +76,7 @@ public record VersionRange(String name) implements Reference {
                 .filter(ref -> ref.getName().startsWith(Constants.R_TAGS) && ref.getObjectId() != null)
                 .map(Tip::of)
                 .flatMap(tip -> version(tip.tag().orElseThrow()).map(version -> new Tagged(version, tip)).stream())
-                .filter(one -> alternatives.stream().anyMatch(range -> range.isSatisfiedBy(one.version())))
+                .filter(tagged -> alternatives.stream().anyMatch(range -> range.isSatisfiedBy(tagged.version())))
                 .max(ORDER)
                 .map(Tagged::tip);
     }
@@ -99,7 +99,7 @@ public record VersionRange(String name) implements Reference {
                         what,
                         "",
                         "Push a tag in this range, or change the range; the highest versions are: "
-                                + NotFound.some(versions)
+                                + NotFound.abbreviate(versions)
                                 + ". Prereleases count only if the range names one, such as \">=1.2.0-0\".");
     }
 
@@ -123,7 +123,7 @@ public record VersionRange(String name) implements Reference {
                 .toList();
     }
 
-    /** The range with single spaces, without spaces after operators, and with spaces for the commas that Flux allows. */
+    /** Collapses spaces, removes them after operators, and replaces the commas that Flux allows with spaces. */
     private static String normalized(String text) {
         return text.replaceAll("\\|\\|", " || ")
                 .replaceAll("[\\s,]+", " ")
@@ -131,7 +131,7 @@ public record VersionRange(String name) implements Reference {
                 .strip();
     }
 
-    /** One range for each alternative, since the library admits prereleases in all or in none. */
+    /** Returns a separate range for each alternative, because the library allows prereleases in all or in none. */
     private static List<RangeList> alternatives(String name) {
         return Arrays.stream(name.split(" \\|\\| ", -1))
                 .map(range ->

@@ -1,5 +1,5 @@
 /**
- * What the Git source follows: a branch, a tag, a range of versions or a commit, and how its newest commit is found in a
- * list of refs. The lowest layer.
+ * The references that a Git source can follow (a branch, a tag, a version range or a commit), and how each finds its
+ * newest commit in a list of refs. This is the lowest layer.
  */
 package dev.ensembled.git.reference;

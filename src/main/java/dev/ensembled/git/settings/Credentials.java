@@ -13,8 +13,8 @@ import org.eclipse.jgit.transport.CredentialsProvider;
 import org.eclipse.jgit.transport.URIish;
 
 /**
- * The user name and the password or token of one fetch over HTTP. They are sent only to the configured server, also after a
- * redirect. An unknown certificate is never accepted.
+ * The user name and password or token for one fetch over HTTP. They are sent only to the configured server, even after
+ * a redirect. JGit's prompt to trust an unknown certificate is always declined.
  */
 public final class Credentials extends CredentialsProvider {
     private final RemoteUrl url;
@@ -88,7 +88,7 @@ public final class Credentials extends CredentialsProvider {
     public boolean get(URIish uri, CredentialItem... items) {
         boolean trusted = url.isHttp() && sameOrigin(uri);
         for (CredentialItem item : items) {
-            if (!answered(item, trusted)) {
+            if (!fill(item, trusted)) {
                 return false;
             }
         }
@@ -103,7 +103,7 @@ public final class Credentials extends CredentialsProvider {
         }
     }
 
-    private boolean answered(CredentialItem item, boolean trusted) {
+    private boolean fill(CredentialItem item, boolean trusted) {
         if (item instanceof CredentialItem.YesNoType question) {
             question.setValue(false);
             return true;

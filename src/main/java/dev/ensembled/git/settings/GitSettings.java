@@ -12,18 +12,19 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What to fetch, and how. An invalid setting causes an {@link IllegalArgumentException} that says what to write instead and
+ * What to fetch, and how. An invalid setting causes an {@link IllegalArgumentException} that says how to correct it and
  * never contains a secret.
  *
  * @param url {@code file:}, {@code https:}, {@code ssh:}, or {@code http:} without credentials
- * @param reference what to follow: a branch, a tag, a range of versions or a commit
- * @param allowRewrite whether a commit may be accepted that is no descendant of the last accepted commit, or of a lower version
- * @param path the directory below which specs are read, relative to the repository's root; empty for the whole repository
- * @param interval the time between two fetches, before jitter; at least one second
- * @param timeout the time for one fetch as a whole, however slowly the server sends; at least one second
- * @param files the mounted files with credentials
- * @param cacheDirectory a directory that only ensembled uses, for a bare clone of the branch
- * @param signatures which signature a commit or its tag must have
+ * @param reference the branch, tag, version range or commit to follow
+ * @param allowRewrite whether to accept a commit that does not descend from the last accepted commit, or that has a
+ *     lower version
+ * @param path the directory with the specs, relative to the repository root; empty for the whole repository
+ * @param interval the time between fetches, before jitter; at least one second
+ * @param timeout the total time allowed for a fetch, however slowly the server sends; at least one second
+ * @param files the mounted credential files
+ * @param cacheDirectory a directory for the bare clone, used only by ensembled
+ * @param signatures the signature required on the commit or its tag
  */
 public record GitSettings(
         RemoteUrl url,
@@ -35,7 +36,7 @@ public record GitSettings(
         Files files,
         Path cacheDirectory,
         SignaturePolicy signatures) {
-    private static final Duration SHORTEST = Duration.ofSeconds(1);
+    private static final Duration MIN_DURATION = Duration.ofSeconds(1);
 
     public GitSettings {
         Objects.requireNonNull(url, "url");
@@ -44,8 +45,8 @@ public record GitSettings(
         Objects.requireNonNull(cacheDirectory, "cacheDirectory");
         Objects.requireNonNull(signatures, "signatures");
         path = normalized(path);
-        atLeastASecond("fetch interval", interval);
-        atLeastASecond("fetch timeout", timeout);
+        requireAtLeastASecond("fetch interval", interval);
+        requireAtLeastASecond("fetch timeout", timeout);
         if (url.isSsh()) {
             files.requireForSsh(url);
         }
@@ -55,7 +56,7 @@ public record GitSettings(
                         + " is followed: set ENSEMBLED_GIT_TAG or ENSEMBLED_GIT_SEMVER, or ENSEMBLED_GIT_VERIFY=commit");
     }
 
-    /** Settings that follow a branch, whose history must not be rewritten, and require no signature. */
+    /** Creates settings that follow a branch, reject rewritten history, and require no signature. */
     public GitSettings(
             RemoteUrl url,
             String branch,
@@ -67,14 +68,14 @@ public record GitSettings(
         this(url, new Branch(branch), false, path, interval, timeout, files, cacheDirectory, SignaturePolicy.none());
     }
 
-    /** Returns the same settings with another requirement of signatures. */
+    /** Returns a copy with a different signature policy. */
     public GitSettings with(SignaturePolicy required) {
         return new GitSettings(url, reference, allowRewrite, path, interval, timeout, files, cacheDirectory, required);
     }
 
     /**
-     * Returns settings for single commits of the same repository, whose content is shown and never applied: therefore
-     * neither a signature nor a history is required.
+     * Returns settings for reading a single commit of the same repository. Its content is displayed but never applied,
+     * so its signature and history are not checked.
      *
      * @param commit the full id
      * @param clone a directory that no other settings use
@@ -85,14 +86,14 @@ public record GitSettings(
     }
 
     /**
-     * The source that is recorded for each ensemble: repository, directory and reference, as Kustomize writes a branch. If
-     * any of them changes, it is another source, so that nothing is removed because of the change.
+     * The source identity that is recorded with each ensemble: repository, directory and reference, in Kustomize's URL
+     * syntax. Changing any of them makes this a different source, so the change removes no ensembles.
      */
     public String origin() {
         return url.identity() + (path.isEmpty() ? "" : "//" + path) + "?" + reference.origin();
     }
 
-    /** Returns the HTTP client for the repository; over plain HTTP, without the client certificate. */
+    /** Returns the HTTP clients for the repository. The client certificate is omitted for plain HTTP. */
     public HttpClients httpClients() {
         HttpFiles http = url.isHttp() ? files.http() : HttpFiles.none();
         return new HttpClients(
@@ -112,29 +113,28 @@ public record GitSettings(
         return plain;
     }
 
-    private static void atLeastASecond(String what, Duration value) {
+    private static void requireAtLeastASecond(String what, Duration value) {
         Objects.requireNonNull(value, what);
-        require(value.compareTo(SHORTEST) >= 0, "the " + what + " is " + value + "; the minimum is one second");
+        require(value.compareTo(MIN_DURATION) >= 0, "the " + what + " is " + value + "; the minimum is one second");
     }
 
-    private static void require(boolean holds, String message) {
-        if (!holds) {
+    private static void require(boolean condition, String message) {
+        if (!condition) {
             throw new IllegalArgumentException(message);
         }
     }
 
     /**
-     * Files with credentials, usually mounted from a Secret. They are read again for each fetch, so that a file that appears
-     * or is rotated is used at once. A path says where a file may be, not that it exists.
+     * Credential files, usually mounted from a Secret. They are read on each fetch, so a new or rotated file takes
+     * effect immediately. A configured path need not exist.
      *
-     * @param username the user name for HTTPS; "git" if there is only a password or token
-     * @param password a password or token for HTTPS; for SSH the passphrase of the private key
+     * @param username the user name for HTTPS; defaults to "git"
+     * @param password a password or token for HTTPS, or the passphrase of the SSH private key
      * @param privateKey the private key for SSH
-     * @param knownHosts the known hosts for SSH, in the format of OpenSSH; a server that is not in the file is refused
-     * @param certificateAuthorities the certificate authorities for HTTPS, in PEM; they replace the authorities that the
-     *     Java runtime trusts
-     * @param http what an HTTP server or a proxy may require besides
-     * @param obtained credentials for HTTPS that are requested instead of read; configured by files as well
+     * @param knownHosts the known hosts for SSH, in OpenSSH format; a server that is not listed is rejected
+     * @param certificateAuthorities the CA certificates for HTTPS, in PEM format; they replace the Java trust store
+     * @param http further files that an HTTP server or proxy may require
+     * @param obtained HTTPS credentials that are requested on demand; also configured through files
      */
     public record Files(
             Optional<Path> username,
@@ -154,7 +154,7 @@ public record GitSettings(
             Objects.requireNonNull(obtained, "obtained");
         }
 
-        /** Returns files without a client certificate, and without credentials for a proxy or that are requested. */
+        /** Creates files without a client certificate, proxy credentials or on-demand credentials. */
         public Files(
                 Optional<Path> username,
                 Optional<Path> password,
@@ -171,17 +171,17 @@ public record GitSettings(
                     Optional.empty());
         }
 
-        /** Returns the same files, with others for HTTP. */
+        /** Returns a copy with different HTTP files. */
         public Files with(HttpFiles other) {
             return new Files(username, password, privateKey, knownHosts, certificateAuthorities, other, obtained);
         }
 
-        /** Returns the same files with credentials that may be requested instead. */
+        /** Returns a copy with the given on-demand credentials. */
         public Files with(Optional<ObtainedCredentials> other) {
             return new Files(username, password, privateKey, knownHosts, certificateAuthorities, http, other);
         }
 
-        /** Returns settings without credentials. */
+        /** Returns an instance without any credential files. */
         public static Files none() {
             return new Files(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
         }
@@ -192,7 +192,7 @@ public record GitSettings(
                     knownHosts.isPresent(),
                     "repository " + url + " requires a known_hosts file, to verify the host key of " + url.host()
                             + ": create it with \"ssh-keyscan " + url.host() + "\" and compare the keys with the host"
-                            + " keys that the operator of the server publishes");
+                            + " keys that the administrator of the server publishes");
         }
     }
 }

@@ -4,21 +4,19 @@ import dev.ensembled.common.ExplainedException;
 import java.util.Objects;
 import java.util.Optional;
 
-/**
- * Credentials for HTTPS that are requested when a fetch needs them, instead of read from files. Used by one fetch at a time.
- */
+/** HTTPS credentials that are requested on demand instead of read from files. Used by one fetch at a time. */
 public interface ObtainedCredentials {
     /**
-     * Returns what is valid now; empty while nothing of this kind is configured.
+     * Returns currently valid credentials; empty if none are configured.
      *
-     * @throws ExplainedException if they are configured and cannot be obtained
+     * @throws ExplainedException if they are configured but cannot be obtained
      */
     Optional<Login> current() throws ExplainedException;
 
-    /** The Git server refused them, so that the next fetch needs others. */
+    /** Reports that the Git server rejected the credentials, so that the next fetch obtains new ones. */
     void refused();
 
-    /** A user name and a password or token, which is removed from every output. */
+    /** A user name and a password or token. The password is redacted from all output. */
     record Login(String username, String password) {
         public Login {
             Objects.requireNonNull(username, "username");

@@ -10,9 +10,8 @@ import java.util.regex.Pattern;
 import org.eclipse.jgit.transport.URIish;
 
 /**
- * The URL of the repository: scheme, host, port and path, and for SSH a user name. It cannot contain a password, a token, a
- * query or a fragment; a text with any of these is refused, with a message that repeats no part of the text. Therefore its
- * string form may be shown.
+ * A repository URL: scheme, host, port, path, and for SSH a user name. A URL with a password, token, query or fragment
+ * is rejected, with a message that quotes no part of it. The string form is therefore safe to display.
  *
  * <p>Immutable.
  */
@@ -31,9 +30,9 @@ public final class RemoteUrl {
     private static final Pattern AUTHORITY =
             Pattern.compile("([A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+])(?::([1-9][0-9]{0,4}))?");
     private static final Pattern SSH_USER = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9._-]{0,63}");
-    private static final Pattern NO_URL = Pattern.compile("[\\s\\p{Cntrl}\\\\\"<>^`{|}]");
+    private static final Pattern ILLEGAL_CHARACTER = Pattern.compile("[\\s\\p{Cntrl}\\\\\"<>^`{|}]");
     private static final Pattern BAD_ESCAPE = Pattern.compile("%(?![0-9A-Fa-f]{2})");
-    private static final int LARGEST_PORT = 65_535;
+    private static final int MAX_PORT = 65_535;
 
     private final String scheme;
     private final Optional<String> user;
@@ -52,8 +51,8 @@ public final class RemoteUrl {
     /**
      * Parses a URL.
      *
-     * @throws IllegalArgumentException if the text is not a URL, has a scheme that is not supported, or contains what may be
-     *     a secret; the message says what to write instead
+     * @throws IllegalArgumentException if the text is not a URL, has an unsupported scheme, or may contain a secret;
+     *     the message says how to correct it
      */
     public static RemoteUrl of(String given) {
         String text = given.strip();
@@ -77,8 +76,8 @@ public final class RemoteUrl {
     private static IllegalArgumentException likeScp(String text) {
         Matcher likeScp = LIKE_SCP.matcher(text);
         return likeScp.matches()
-                ? refused("has no scheme: write \"ssh://git@" + likeScp.group(1) + "/" + likeScp.group(2) + "\"")
-                : refused("must start with file:, https:, http: or ssh:, " + EXAMPLE
+                ? invalid("has no scheme: write \"ssh://git@" + likeScp.group(1) + "/" + likeScp.group(2) + "\"")
+                : invalid("must start with file:, https:, http: or ssh:, " + EXAMPLE
                         + "; instead of the scp-like form, write \"ssh://git@HOST/PATH\"");
     }
 
@@ -100,13 +99,13 @@ public final class RemoteUrl {
         requireNoSecret(scheme, user);
         requirePath(rest);
         require(
-                !NO_URL.matcher(authority + rest).find()
+                !ILLEGAL_CHARACTER.matcher(authority + rest).find()
                         && !BAD_ESCAPE.matcher(rest).find(),
                 "contains white space, a backslash or another character that is not valid in a URL");
         Matcher server = AUTHORITY.matcher(authority.substring(at + 1));
         require(server.matches(), "has no host or an invalid port; expected a URL, " + EXAMPLE);
         int port = Optional.ofNullable(server.group(2)).map(Integer::parseInt).orElse(-1);
-        require(port <= LARGEST_PORT, "has an invalid port");
+        require(port <= MAX_PORT, "has an invalid port");
         return new RemoteUrl(scheme, user, server.group(1), port, rest);
     }
 
@@ -130,14 +129,14 @@ public final class RemoteUrl {
                 "has a query or a fragment. If it is a password or a token, " + WHERE_TO_PUT_SECRETS);
     }
 
-    private static void require(boolean holds, String message) {
-        if (!holds) {
-            throw refused(message);
+    private static void require(boolean condition, String message) {
+        if (!condition) {
+            throw invalid(message);
         }
     }
 
-    /** Repeats no part of the URL: if its parts are misplaced, any of them may be the secret. */
-    private static IllegalArgumentException refused(String message) {
+    /** The message must not quote the URL: in a malformed URL, any part may be a secret. */
+    private static IllegalArgumentException invalid(String message) {
         return new IllegalArgumentException("the Git URL (ENSEMBLED_GIT_URI, or uri of a source) " + message);
     }
 
@@ -189,18 +188,19 @@ public final class RemoteUrl {
         };
     }
 
-    /** The identity of the repository, in a form that can be stored: equal for different spellings of the same URL. */
+    /** A canonical form for storage, which is the same for different spellings of a URL. */
     public String identity() {
-        boolean usual = port < 0 || port == effectivePort(scheme, -1);
-        return scheme + "://" + host.toLowerCase(Locale.ROOT) + (usual ? "" : ":" + port) + "/" + repositoryPath();
+        boolean defaultPort = port < 0 || port == effectivePort(scheme, -1);
+        return scheme + "://" + host.toLowerCase(Locale.ROOT) + (defaultPort ? "" : ":" + port) + "/"
+                + repositoryPath();
     }
 
-    /** Whether both name the same repository, even if one does by SSH and the other by HTTPS. */
+    /** Whether both URLs name the same repository, even if one uses SSH and the other HTTPS. */
     public boolean isSameRepository(RemoteUrl other) {
         return host.equalsIgnoreCase(other.host) && repositoryPath().equals(other.repositoryPath());
     }
 
-    /** The path without slashes at its ends and without {@code .git}, as forges name a repository. */
+    /** The path without surrounding slashes and {@code .git}, which is how Git providers name a repository. */
     public String repositoryPath() {
         return path.replaceAll("/+", "/")
                 .replaceFirst("^/", "")
@@ -208,7 +208,7 @@ public final class RemoteUrl {
                 .replaceFirst("\\.git$", "");
     }
 
-    /** The URL for JGit's transport; without a user name for HTTP, since the credentials provider supplies it. */
+    /** The URL for JGit's transport. For HTTP it has no user name, because the credentials provider supplies that. */
     public URIish forTransport() {
         try {
             URIish uri = new URIish(toString());

@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import java.util.Objects;
 
 /**
- * Which signature is required before anything of a commit is read.
+ * The signature required before a commit's files are read.
  *
- * @param required what must be signed
- * @param signers the directory with the keys of those who may sign; read again for each verification
+ * @param required which object must be signed
+ * @param signers the directory with the trusted keys; read again for each verification
  */
 public record SignaturePolicy(Required required, Path signers) {
     private static final Path DEFAULT_DIRECTORY = Path.of("/etc/ensembled/signers");
@@ -19,7 +19,7 @@ public record SignaturePolicy(Required required, Path signers) {
 
     /** What must be signed. */
     public enum Required {
-        /** Signatures are not looked at. */
+        /** Signatures are ignored. */
         NONE,
         /** The commit that is followed. */
         COMMIT,

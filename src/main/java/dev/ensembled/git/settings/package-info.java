@@ -1,2 +1,2 @@
-/** Where the config repository is and how to sign in. */
+/** The location of the config repository, and its credentials. */
 package dev.ensembled.git.settings;

@@ -19,13 +19,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One line of {@code allowed_signers}, as ssh-keygen(1) describes it: principals, options, key.
+ * One line of {@code allowed_signers}, as described in ssh-keygen(1): principals, options and key.
  *
- * @param principals patterns, separated by commas
- * @param authority whether the key signs certificates instead of objects
+ * @param principals comma-separated patterns
+ * @param authority whether the key is a CA, which signs certificates instead of objects
  * @param namespaces patterns of the namespaces for which the key may sign; empty for all
- * @param validAfter not before this time
- * @param validBefore not after this time
+ * @param validAfter the start of the key's validity
+ * @param validBefore the end of the key's validity
  */
 record AllowedSigner(
         SshPatterns principals,
@@ -39,11 +39,12 @@ record AllowedSigner(
             "((?:[a-z-]+(?:=\"[^\"]*\")?)(?:,[a-z-]+(?:=\"[^\"]*\")?)*)[ \\t]+(.+)", Pattern.CASE_INSENSITIVE);
     private static final Pattern OPTION =
             Pattern.compile("([a-z-]+)(?:=\"([^\"]*)\")?(?:,|$)", Pattern.CASE_INSENSITIVE);
-    private static final Set<String> KNOWN = Set.of("cert-authority", "namespaces", "valid-after", "valid-before");
+    private static final Set<String> KNOWN_OPTIONS =
+            Set.of("cert-authority", "namespaces", "valid-after", "valid-before");
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMddHHmmss", Locale.ROOT).withResolverStyle(ResolverStyle.STRICT);
 
-    /** Reads a file. A line that cannot be read is an error: it may limit what a key may sign. */
+    /** Parses a file. An invalid line is an error rather than skipped, because it might restrict a key. */
     static List<AllowedSigner> read(KeyFile file) throws ExplainedException {
         List<AllowedSigner> all = new ArrayList<>();
         int number = 0;
@@ -89,10 +90,10 @@ record AllowedSigner(
 
     private static Map<String, String> options(String text) {
         Map<String, String> options = new HashMap<>();
-        for (Matcher each = OPTION.matcher(text); each.find(); ) {
-            String name = each.group(1).toLowerCase(Locale.ROOT);
-            String value = each.group(2);
-            require(KNOWN.contains(name), "unknown option \"" + name + "\"");
+        for (Matcher option = OPTION.matcher(text); option.find(); ) {
+            String name = option.group(1).toLowerCase(Locale.ROOT);
+            String value = option.group(2);
+            require(KNOWN_OPTIONS.contains(name), "unknown option \"" + name + "\"");
             require(
                     name.equals("cert-authority") == (value == null),
                     "option \"" + name + "\" "
@@ -113,8 +114,8 @@ record AllowedSigner(
         return LocalDateTime.parse(complete, TIME).toInstant(ZoneOffset.UTC);
     }
 
-    private static void require(boolean holds, String message) {
-        if (!holds) {
+    private static void require(boolean condition, String message) {
+        if (!condition) {
             throw new IllegalArgumentException(message);
         }
     }

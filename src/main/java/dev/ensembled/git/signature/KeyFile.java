@@ -6,9 +6,9 @@ import java.util.Objects;
 /**
  * A mounted file with trusted or revoked keys.
  *
- * @param name its path, for messages
+ * @param name the file's path, for messages
  */
-@SuppressWarnings("ArrayRecordComponent") // never changed, and never compared
+@SuppressWarnings("ArrayRecordComponent") // never modified or compared
 public record KeyFile(String name, byte[] content) {
     public KeyFile {
         Objects.requireNonNull(name, "name");
@@ -16,6 +16,6 @@ public record KeyFile(String name, byte[] content) {
     }
 
     ExplainedException invalid(String problem, String toDo) {
-        return new ExplainedException("The file " + name + " with keys of signers " + problem, toDo);
+        return new ExplainedException("The file " + name + " with trusted keys " + problem, toDo);
     }
 }

@@ -14,99 +14,101 @@ import org.bouncycastle.openpgp.api.OpenPGPDefaultPolicy;
 import org.bouncycastle.util.encoders.Hex;
 
 /**
- * Checks an OpenPGP signature. As GnuPG, it judges a key by its newest self-signatures: an export may lack the older ones. A
- * revocation counts whatever its reason and time, since only the signer's clock says when a commit was signed.
+ * Verifies an OpenPGP signature. Like GnuPG, it evaluates a key by its newest self-signatures, because an export may
+ * lack the older ones. A revocation applies regardless of its reason and time, because the signing time comes only from
+ * the signer's clock.
  */
 record OpenPgpCheck(OpenPgpKeys keys, Instant now) {
 
-    Verdict.Verified of(SignedObject object) throws RefusedException {
+    Verdict.Verified of(SignedObject object) throws SignatureRejectedException {
         OpenPgpSignature signature = OpenPgpSignature.parse(object.signature());
         List<OpenPGPComponentKey> candidates = keys.certificates().stream()
                 .map(certificate -> certificate.getSigningKeyFor(signature.packet()))
                 .filter(key -> key != null)
                 .toList();
         if (candidates.isEmpty()) {
-            throw new RefusedException(Reason.UNKNOWN_KEY, "OpenPGP key " + signature.keyName());
+            throw new SignatureRejectedException(Reason.UNKNOWN_KEY, "OpenPGP key " + signature.keyName());
         }
         List<OpenPGPComponentKey> signers = candidates.stream()
                 .filter(key -> signature.isBy(key.getPGPPublicKey(), object.payload()))
                 .toList();
         if (signers.isEmpty()) {
-            throw new RefusedException(
+            throw new SignatureRejectedException(
                     Reason.BAD_SIGNATURE, "it is not a signature of this object by OpenPGP key " + signature.keyName());
         }
-        return judged(signature, signers);
+        return checkKey(signature, signers);
     }
 
-    /** The same key may be mounted twice; a revocation in one of the files counts. */
-    private Verdict.Verified judged(OpenPgpSignature signature, List<OpenPGPComponentKey> signers)
-            throws RefusedException {
-        List<Verdict.Verified> good = new ArrayList<>();
-        RefusedException refused = null;
+    /** The same key may be mounted twice. A revocation in either file applies. */
+    private Verdict.Verified checkKey(OpenPgpSignature signature, List<OpenPGPComponentKey> signers)
+            throws SignatureRejectedException {
+        List<Verdict.Verified> verified = new ArrayList<>();
+        SignatureRejectedException rejection = null;
         for (OpenPGPComponentKey key : signers) {
             try {
-                good.add(judged(signature, key));
-            } catch (RefusedException e) {
+                verified.add(checkKey(signature, key));
+            } catch (SignatureRejectedException e) {
                 if (e.reason() == Reason.REVOKED_KEY) {
                     throw e;
                 }
-                refused = e;
+                rejection = e;
             }
         }
-        if (good.isEmpty() && refused != null) {
-            throw refused;
+        if (verified.isEmpty() && rejection != null) {
+            throw rejection;
         }
-        return good.get(0);
+        return verified.get(0);
     }
 
-    private Verdict.Verified judged(OpenPgpSignature signature, OpenPGPComponentKey key) throws RefusedException {
+    private Verdict.Verified checkKey(OpenPgpSignature signature, OpenPGPComponentKey key)
+            throws SignatureRejectedException {
         String name = name(key);
         if (OpenPgpRevocation.applies(key)) {
-            throw new RefusedException(Reason.REVOKED_KEY, name);
+            throw new SignatureRejectedException(Reason.REVOKED_KEY, name);
         }
         if (!new OpenPGPDefaultPolicy().isAcceptablePublicKey(key.getPGPPublicKey())) {
-            throw new RefusedException(
+            throw new SignatureRejectedException(
                     Reason.WEAK_ALGORITHM,
                     name + ", algorithm " + key.getAlgorithm() + " with "
                             + key.getPGPPublicKey().getBitStrength() + " bits");
         }
         if (signature.hasExpired(now)) {
-            throw new RefusedException(Reason.EXPIRED_SIGNATURE, "by " + name);
+            throw new SignatureRejectedException(Reason.EXPIRED_SIGNATURE, "by " + name);
         }
         OpenPGPComponentKey primary = key.getCertificate().getPrimaryKey();
         if (signature.date().toInstant().isBefore(key.getCreationTime().toInstant())
                 || now.isBefore(primary.getCreationTime().toInstant())) {
-            throw new RefusedException(
+            throw new SignatureRejectedException(
                     Reason.NOT_YET_VALID,
                     name + ", which was created " + key.getCreationTime().toInstant());
         }
-        refuseExpired(primary, signature, name);
-        refuseExpired(key, signature, name);
-        refuseUnbound(primary, name);
-        refuseUnbound(key, name);
+        requireNotExpired(primary, signature, name);
+        requireNotExpired(key, signature, name);
+        requireBound(primary, name);
+        requireBound(key, name);
         if (!key.isSigningKey(Date.from(now))) {
-            throw new RefusedException(Reason.NO_SIGNING_KEY, name + " is not marked for signing");
+            throw new SignatureRejectedException(Reason.NO_SIGNING_KEY, name + " is not marked for signing");
         }
         return new Verdict.Verified(userId(key.getCertificate()), fingerprint(primary));
     }
 
-    private void refuseExpired(OpenPGPComponentKey key, OpenPgpSignature signature, String name)
-            throws RefusedException {
-        OpenPGPComponentSignature self = key.getLatestSelfSignature(Date.from(now));
-        Optional<Instant> end = Optional.ofNullable(self)
+    private void requireNotExpired(OpenPGPComponentKey key, OpenPgpSignature signature, String name)
+            throws SignatureRejectedException {
+        OpenPGPComponentSignature selfSignature = key.getLatestSelfSignature(Date.from(now));
+        Optional<Instant> expiry = Optional.ofNullable(selfSignature)
                 .map(OpenPGPComponentSignature::getKeyExpirationTime)
                 .map(Date::toInstant);
-        if (end.isPresent()
-                && (!end.get().isAfter(signature.date().toInstant())
-                        || !end.get().isAfter(now))) {
-            throw new RefusedException(Reason.EXPIRED_KEY, name + ", which expired " + end.get());
+        if (expiry.isPresent()
+                && (!expiry.get().isAfter(signature.date().toInstant())
+                        || !expiry.get().isAfter(now))) {
+            throw new SignatureRejectedException(Reason.EXPIRED_KEY, name + ", which expired " + expiry.get());
         }
     }
 
     /** Checks the self-signatures, the signature of a signing subkey over its primary key, and their algorithms. */
-    private void refuseUnbound(OpenPGPComponentKey key, String name) throws RefusedException {
+    private void requireBound(OpenPGPComponentKey key, String name) throws SignatureRejectedException {
         if (!key.isBoundAt(Date.from(now))) {
-            throw new RefusedException(
+            throw new SignatureRejectedException(
                     Reason.NO_SIGNING_KEY,
                     name
                             + " has no valid self-signature: none, expired, revoked, or made with a weak hash such as SHA-1");
@@ -121,10 +123,10 @@ record OpenPgpCheck(OpenPgpKeys keys, Instant now) {
     }
 
     private static String name(OpenPGPComponentKey key) {
-        String own = "OpenPGP key " + fingerprint(key);
+        String name = "OpenPGP key " + fingerprint(key);
         return key.isPrimaryKey()
-                ? own
-                : own + " (subkey of " + fingerprint(key.getCertificate().getPrimaryKey()) + ")";
+                ? name
+                : name + " (subkey of " + fingerprint(key.getCertificate().getPrimaryKey()) + ")";
     }
 
     private static String fingerprint(OpenPGPComponentKey key) {

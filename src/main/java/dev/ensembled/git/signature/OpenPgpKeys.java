@@ -21,7 +21,7 @@ record OpenPgpKeys(List<OpenPGPCertificate> certificates) {
     private static final String BEGIN = "-----BEGIN PGP ";
     private static final String EXPORT =
             "Export the public key with \"gpg --armor --export FINGERPRINT\", and mount the output.";
-    private static final int MOST_KEYS = 1_000;
+    private static final int MAX_KEYS = 1_000;
 
     OpenPgpKeys {
         certificates = List.copyOf(certificates);
@@ -41,7 +41,7 @@ record OpenPgpKeys(List<OpenPGPCertificate> certificates) {
         return new OpenPgpKeys(all);
     }
 
-    /** A file may have several armored blocks, or is binary. */
+    /** A file is either binary, or has one or more armored blocks. */
     private static List<InputStream> blocks(KeyFile file) throws ExplainedException {
         String text = new String(file.content(), StandardCharsets.ISO_8859_1);
         int begin = text.indexOf(BEGIN);
@@ -72,15 +72,14 @@ record OpenPgpKeys(List<OpenPGPCertificate> certificates) {
                 if (found instanceof PGPSecretKeyRing) {
                     throw file.invalid(
                             "contains a private key, which does not belong here",
-                            "Remove it from the cluster, consider it as disclosed, and mount the public key: "
-                                    + EXPORT);
+                            "Remove it from the cluster, treat it as compromised, and mount the public key: " + EXPORT);
                 }
                 if (!(found instanceof PGPPublicKeyRing ring)) {
-                    throw file.invalid("contains something else than OpenPGP public keys", EXPORT);
+                    throw file.invalid("contains something other than OpenPGP public keys", EXPORT);
                 }
-                if (all.size() >= MOST_KEYS) {
+                if (all.size() >= MAX_KEYS) {
                     throw file.invalid(
-                            "has more keys than the maximum of " + MOST_KEYS, "Mount only the keys of signers.");
+                            "has more keys than the maximum of " + MAX_KEYS, "Mount only the keys of signers.");
                 }
                 all.add(new OpenPGPCertificate(ring, library, new OpenPGPDefaultPolicy()));
             }

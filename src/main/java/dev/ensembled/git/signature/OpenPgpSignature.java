@@ -22,58 +22,62 @@ import org.bouncycastle.openpgp.bc.BcPGPObjectFactory;
 import org.bouncycastle.openpgp.operator.bc.BcPGPContentVerifierBuilderProvider;
 import org.bouncycastle.util.encoders.Hex;
 
-/** One OpenPGP signature over a document, of a form and with algorithms that are accepted. */
+/** A single OpenPGP document signature whose form and algorithms are acceptable. */
 record OpenPgpSignature(PGPSignature packet) {
     private static final OpenPGPPolicy POLICY = new OpenPGPDefaultPolicy();
 
-    static OpenPgpSignature parse(String armored) throws RefusedException {
+    static OpenPgpSignature parse(String armored) throws SignatureRejectedException {
         PGPSignature packet = single(armored);
         if (packet.getSignatureType() != PGPSignature.BINARY_DOCUMENT) {
-            throw new RefusedException(
+            throw new SignatureRejectedException(
                     Reason.UNSUPPORTED,
                     "OpenPGP signature of type 0x" + Integer.toHexString(packet.getSignatureType()));
         }
         if (packet.getHashedSubPackets() == null || packet.getHashedSubPackets().getSignatureCreationTime() == null) {
-            throw new RefusedException(
+            throw new SignatureRejectedException(
                     Reason.UNSUPPORTED,
                     "OpenPGP signature of version " + packet.getVersion() + " without a signed creation time");
         }
         if (!POLICY.isAcceptableDocumentSignatureHashAlgorithm(packet.getHashAlgorithm(), packet.getCreationTime())) {
-            throw new RefusedException(Reason.WEAK_ALGORITHM, "hash algorithm " + hash(packet.getHashAlgorithm()));
+            throw new SignatureRejectedException(
+                    Reason.WEAK_ALGORITHM, "hash algorithm " + hash(packet.getHashAlgorithm()));
         }
-        refuseUnknownDemands(packet);
+        rejectUnknownCriticalParts(packet);
         return new OpenPgpSignature(packet);
     }
 
-    private static PGPSignature single(String armored) throws RefusedException {
+    private static PGPSignature single(String armored) throws SignatureRejectedException {
         byte[] bytes = armored.getBytes(StandardCharsets.ISO_8859_1);
         try (ArmoredInputStream in = new ArmoredInputStream(new ByteArrayInputStream(bytes))) {
             BcPGPObjectFactory objects = new BcPGPObjectFactory(in);
             Object first = objects.nextObject();
             if (!(first instanceof PGPSignatureList found)) {
-                throw new RefusedException(Reason.MALFORMED, "the OpenPGP block does not begin with a signature");
+                throw new SignatureRejectedException(
+                        Reason.MALFORMED, "the OpenPGP block does not begin with a signature");
             }
             if (found.size() != 1 || objects.nextObject() != null) {
-                throw new RefusedException(
-                        Reason.MALFORMED, "the OpenPGP block has more than one signature, or something else beside it");
+                throw new SignatureRejectedException(
+                        Reason.MALFORMED, "the OpenPGP block has more than one signature, or other data");
             }
             return found.get(0);
         } catch (IOException e) {
-            throw new RefusedException(Reason.MALFORMED, "the OpenPGP block cannot be read: " + e.getMessage());
+            throw new SignatureRejectedException(
+                    Reason.MALFORMED, "the OpenPGP block cannot be read: " + e.getMessage());
         }
     }
 
-    /** A critical part says "do not accept this unless you understand it". */
-    private static void refuseUnknownDemands(PGPSignature packet) throws RefusedException {
+    /** A signature with a critical subpacket or notation must be rejected unless that part is understood. */
+    private static void rejectUnknownCriticalParts(PGPSignature packet) throws SignatureRejectedException {
         for (NotationData notation : packet.getHashedSubPackets().getNotationDataOccurrences()) {
             if (notation.isCritical()) {
-                throw new RefusedException(
+                throw new SignatureRejectedException(
                         Reason.UNSUPPORTED, "it has the critical notation \"" + notation.getNotationName() + "\"");
             }
         }
         for (SignatureSubpacket part : packet.getHashedSubPackets().toArray()) {
             if (part.isCritical() && part.getClass().equals(SignatureSubpacket.class)) {
-                throw new RefusedException(Reason.UNSUPPORTED, "it has a critical subpacket of type " + part.getType());
+                throw new SignatureRejectedException(
+                        Reason.UNSUPPORTED, "it has a critical subpacket of type " + part.getType());
             }
         }
     }
@@ -111,7 +115,7 @@ record OpenPgpSignature(PGPSignature packet) {
         return Date.from(time());
     }
 
-    /** The key that the signature names: its fingerprint if it says so, otherwise its key id. */
+    /** Names the signing key by its fingerprint if the signature includes it, otherwise by its key id. */
     String keyName() {
         List<KeyIdentifier> named = packet.getKeyIdentifiers();
         return named.stream()

@@ -1,6 +1,6 @@
 package dev.ensembled.git.signature;
 
-/** Why a signature is refused. Each reason has its own name in messages, since the person who must act differs. */
+/** Why a signature is rejected. Each reason has its own message, because different people must act on them. */
 public enum Reason {
     UNSIGNED(
             "is unsigned",
@@ -24,8 +24,8 @@ public enum Reason {
             "is signed by a key that was not valid at that time",
             "Check the clocks of the signer and of this process, and the period in which the key is valid."),
     WRONG_NAMESPACE(
-            "has a signature for another namespace than \"git\"",
-            "Sign by \"git commit -S\"; in allowed_signers, the option namespaces of the key must contain \"git\"."),
+            "has a signature for a namespace other than \"git\"",
+            "Sign with \"git commit -S\"; in allowed_signers, the option namespaces of the key must contain \"git\"."),
     WRONG_PRINCIPAL(
             "is signed by a certificate whose principals are not allowed",
             "Issue the certificate for a principal that the line of its authority in allowed_signers allows."),
@@ -36,7 +36,7 @@ public enum Reason {
     WEAK_ALGORITHM("is signed with a weak algorithm", "Sign a new commit with SHA-256 or better and a strong key."),
     UNSUPPORTED(
             "has a signature of an unsupported kind", "Sign with an OpenPGP key, an SSH key or an SSH certificate."),
-    MALFORMED("has a malformed signature", "Sign the commit again by \"git commit --amend -S\" and push it.");
+    MALFORMED("has a malformed signature", "Sign the commit again with \"git commit --amend -S\" and push it.");
 
     private final String phrase;
     private final String toDo;
@@ -51,7 +51,7 @@ public enum Reason {
         return phrase;
     }
 
-    /** What a person can do about it. */
+    /** What the user can do about it. */
     public String toDo() {
         return toDo;
     }

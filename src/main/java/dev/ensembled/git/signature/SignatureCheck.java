@@ -3,37 +3,37 @@ package dev.ensembled.git.signature;
 import java.time.Instant;
 
 /**
- * Checks the signature of a commit or of an annotated tag against trusted keys. Pure, and safe for hostile input: the result
- * for any bytes is a verdict, never an exception.
+ * Verifies the signature of a commit or annotated tag against trusted keys. It has no side effects and is safe for
+ * hostile input: any bytes result in a verdict, never an exception.
  *
- * <p>What Git refuses is refused. Beyond that, a key must be valid both when the object was signed and now, an object must
- * have exactly one signature, and weak algorithms are refused.
+ * <p>Everything that Git rejects is rejected. In addition, a key must be valid both at signing time and now, an object
+ * must have exactly one signature, and weak algorithms are rejected.
  *
- * <p>JGit 7's verifiers cannot replace this package. The one for SSH rejects security keys and comma-separated options, treats a
- * damaged revocation list as empty, and trusts the date that the signer chooses. The one for OpenPGP expects GnuPG's keyring, and
- * ignores revocation.
+ * <p>JGit 7's verifiers cannot replace this package. Its SSH verifier rejects security keys and comma-separated
+ * options, treats a damaged revocation list as empty, and trusts the date that the signer chooses. Its OpenPGP verifier
+ * expects GnuPG's keyring, and ignores revocation.
  */
 public final class SignatureCheck {
     private SignatureCheck() {}
 
-    /** Checks a commit: the content of the object, without Git's header with type and size. */
+    /** Verifies a commit, given the object's content without Git's type and size header. */
     public static Verdict ofCommit(byte[] content, TrustedKeys keys, Instant now) {
         return verdict(() -> check(SignedObject.ofCommit(content), keys, now));
     }
 
-    /** Checks an annotated tag: the content of the object, without Git's header with type and size. */
+    /** Verifies an annotated tag, given the object's content without Git's type and size header. */
     public static Verdict ofTag(byte[] content, TrustedKeys keys, Instant now) {
         return verdict(() -> check(SignedObject.ofTag(content), keys, now));
     }
 
     private interface Check {
-        Verdict.Verified run() throws RefusedException;
+        Verdict.Verified run() throws SignatureRejectedException;
     }
 
     private static Verdict verdict(Check check) {
         try {
             return check.run();
-        } catch (RefusedException e) {
+        } catch (SignatureRejectedException e) {
             return e.verdict();
         } catch (RuntimeException e) {
             // The parsers of both formats throw unchecked exceptions for some malformed input.
@@ -41,7 +41,8 @@ public final class SignatureCheck {
         }
     }
 
-    private static Verdict.Verified check(SignedObject object, TrustedKeys keys, Instant now) throws RefusedException {
+    private static Verdict.Verified check(SignedObject object, TrustedKeys keys, Instant now)
+            throws SignatureRejectedException {
         return switch (object.format()) {
             case OPENPGP -> new OpenPgpCheck(keys.openPgp(), now).of(object);
             case SSH -> new SshCheck(keys.ssh(), now).of(object);

@@ -15,12 +15,11 @@ import org.eclipse.jgit.lib.Constants;
 import org.eclipse.jgit.lib.ObjectReader;
 
 /**
- * Lets a commit pass if it, or its tag, has the signature that the settings require; to be asked before any file of the
- * commit is read.
- * Reads the object and the mounted keys at each call.
+ * Admits a commit only if it, or its tag, has the required signature. Must be called before any file of the commit is
+ * read. The object and the mounted keys are read on each call.
  */
 public final class SignatureGate {
-    private static final int LARGEST_OBJECT = 16 * 1024 * 1024;
+    private static final int MAX_OBJECT_BYTES = 16 * 1024 * 1024;
 
     private final GitSettings settings;
     private final ObjectReader objects;
@@ -31,10 +30,10 @@ public final class SignatureGate {
     }
 
     /**
-     * Checks what a reference points to.
+     * Verifies the target of a reference.
      *
      * @return the signer; empty if no signature is required
-     * @throws ExplainedException if the commit must not be followed; with the reason and the key
+     * @throws ExplainedException if the commit is rejected; the message names the reason and the key
      */
     public Optional<Verified> admit(Tip tip) throws IOException, ExplainedException {
         return switch (settings.signatures().required()) {
@@ -46,44 +45,47 @@ public final class SignatureGate {
 
     private Verified admitCommit(AnyObjectId commit) throws IOException, ExplainedException {
         TrustedKeys keys = new SignerDirectory(settings.signatures().signers()).read();
-        byte[] content = objects.open(commit, Constants.OBJ_COMMIT).getCachedBytes(LARGEST_OBJECT);
-        return passed("Commit " + commit.name(), SignatureCheck.ofCommit(content, keys, Instant.now()));
+        byte[] content = objects.open(commit, Constants.OBJ_COMMIT).getCachedBytes(MAX_OBJECT_BYTES);
+        return requireVerified("Commit " + commit.name(), SignatureCheck.ofCommit(content, keys, Instant.now()));
     }
 
     /**
-     * Checks an annotated tag: that it is signed, and that it names itself and the commit. A signed tag of another release
-     * could be published under this name otherwise.
+     * Verifies that an annotated tag is signed, and that the signed content has this tag name and commit. Otherwise a
+     * signed tag of a different release could be published under this name.
      *
-     * @param tag the tag object, to which the ref points
+     * @param tag the tag object that the ref points to
      * @param name the name of the tag, without {@code refs/tags/}
-     * @param commit the commit that is followed because of the tag
+     * @param commit the commit that the tag resolves to
      */
     Verified admitTag(AnyObjectId tag, String name, AnyObjectId commit) throws IOException, ExplainedException {
-        String what = "Tag \"" + name + "\"";
+        String subject = "Tag \"" + name + "\"";
         if (tag.equals(commit)) {
-            throw refused(what, new Refused(Reason.UNSIGNED, "it is not annotated, so that it has no signature"));
+            throw rejection(subject, new Refused(Reason.UNSIGNED, "it is not annotated, so it has no signature"));
         }
         TrustedKeys keys = new SignerDirectory(settings.signatures().signers()).read();
-        byte[] content = objects.open(tag, Constants.OBJ_TAG).getCachedBytes(LARGEST_OBJECT);
-        Verified signer = passed(what, SignatureCheck.ofTag(content, keys, Instant.now()));
+        byte[] content = objects.open(tag, Constants.OBJ_TAG).getCachedBytes(MAX_OBJECT_BYTES);
+        Verified signer = requireVerified(subject, SignatureCheck.ofTag(content, keys, Instant.now()));
         String expected = "object " + commit.name() + "\ntype commit\ntag " + name + "\n";
         if (!new String(content, StandardCharsets.UTF_8).startsWith(expected)) {
-            throw refused(
-                    what, new Refused(Reason.BAD_SIGNATURE, "the signed tag has another name or is of another object"));
+            throw rejection(
+                    subject,
+                    new Refused(
+                            Reason.BAD_SIGNATURE,
+                            "the signed tag has a different name or points to a different object"));
         }
         return signer;
     }
 
-    private Verified passed(String what, Verdict verdict) throws ExplainedException {
+    private Verified requireVerified(String subject, Verdict verdict) throws ExplainedException {
         if (verdict instanceof Refused refused) {
-            throw refused(what, refused);
+            throw rejection(subject, refused);
         }
         return (Verified) verdict;
     }
 
-    private ExplainedException refused(String what, Refused refused) {
+    private ExplainedException rejection(String subject, Refused refused) {
         return new ExplainedException(
-                what + " of " + settings.url() + " is refused: it "
+                subject + " of " + settings.url() + " is refused: it "
                         + refused.reason().phrase() + " (" + refused.detail() + ")",
                 toDo(refused.reason()) + " Trusted keys are read from "
                         + settings.signatures().signers() + ". The last good commit stays in force.");

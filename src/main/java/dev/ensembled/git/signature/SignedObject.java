@@ -9,23 +9,23 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A commit or tag, divided into what was signed and the signature, as Git divides it: the signature of a commit is in its
- * header {@code gpgsig}, the signature of a tag at the end of its message.
+ * A commit or tag, split into payload and signature the same way Git does. A commit's signature is in its {@code
+ * gpgsig} header; a tag's signature is at the end of its message.
  *
  * @param payload the bytes that were signed
- * @param signature the armored signature, as text in ISO 8859-1
- * @param format the kind of the signature
- * @param time when the object was made, by the clock of the committer or tagger
+ * @param signature the armored signature, as ISO 8859-1 text
+ * @param format the kind of signature
+ * @param time when the object was created, by the clock of the committer or tagger
  */
-@SuppressWarnings("ArrayRecordComponent") // never changed, and never compared
+@SuppressWarnings("ArrayRecordComponent") // never modified or compared
 record SignedObject(byte[] payload, String signature, Format format, Instant time) {
-    private static final int LARGEST_SIGNATURE = 64 * 1024;
+    private static final int MAX_SIGNATURE_BYTES = 64 * 1024;
     private static final String HEADER = "gpgsig";
     private static final Pattern ARMOR = Pattern.compile("^-----BEGIN ([A-Z0-9 ]{1,40})-----$", Pattern.MULTILINE);
     private static final Pattern TIME =
             Pattern.compile("^(?:committer|tagger) .*> (\\d{1,11}) [-+]\\d{4}$", Pattern.MULTILINE);
 
-    /** The kinds of signatures that can be checked. */
+    /** The supported signature formats. */
     enum Format {
         OPENPGP("PGP SIGNATURE"),
         SSH("SSH SIGNATURE");
@@ -45,7 +45,7 @@ record SignedObject(byte[] payload, String signature, Format format, Instant tim
         }
     }
 
-    static SignedObject ofCommit(byte[] content) throws RefusedException {
+    static SignedObject ofCommit(byte[] content) throws SignatureRejectedException {
         ByteArrayOutputStream payload = new ByteArrayOutputStream(content.length);
         ByteArrayOutputStream signature = new ByteArrayOutputStream();
         int signatures = 0;
@@ -58,7 +58,7 @@ record SignedObject(byte[] payload, String signature, Format format, Instant tim
             if (!continued) {
                 String name = headerName(content, start, end);
                 inSignature = name.equals(HEADER);
-                // As Git: the signature for the other object format is not part of what was signed.
+                // As in Git, the signature for the other object format is excluded from the payload.
                 inOther = !inSignature && name.startsWith(HEADER);
                 signatures += inSignature ? 1 : 0;
             }
@@ -72,17 +72,17 @@ record SignedObject(byte[] payload, String signature, Format format, Instant tim
         }
         payload.write(content, start, content.length - start);
         if (signatures == 0) {
-            throw new RefusedException(Reason.UNSIGNED, "it has no header gpgsig");
+            throw new SignatureRejectedException(Reason.UNSIGNED, "it has no header gpgsig");
         }
         if (signatures > 1) {
-            throw new RefusedException(
+            throw new SignatureRejectedException(
                     Reason.MALFORMED, "it has " + signatures + " headers gpgsig; the maximum is one");
         }
         return of(payload.toByteArray(), signature.toByteArray(), "tree ");
     }
 
-    static SignedObject ofTag(byte[] content) throws RefusedException {
-        // As Git: the last line that begins an armored signature.
+    static SignedObject ofTag(byte[] content) throws SignatureRejectedException {
+        // As in Git, the signature starts at the last line that begins an armored block.
         String text = latin1(content);
         Matcher begin = ARMOR.matcher(text);
         int body = text.indexOf("\n\n");
@@ -93,18 +93,20 @@ record SignedObject(byte[] payload, String signature, Format format, Instant tim
             found = signature && body >= 0 && begin.start() > body ? begin.start() : found;
         }
         if (found < 0) {
-            throw new RefusedException(Reason.UNSIGNED, "its message does not end with a signature");
+            throw new SignatureRejectedException(Reason.UNSIGNED, "its message does not end with a signature");
         }
         return of(Arrays.copyOf(content, found), Arrays.copyOfRange(content, found, content.length), "object ");
     }
 
-    private static SignedObject of(byte[] payload, byte[] signature, String beginning) throws RefusedException {
-        if (signature.length > LARGEST_SIGNATURE) {
-            throw new RefusedException(Reason.MALFORMED, "it is larger than " + LARGEST_SIGNATURE / 1024 + " KiB");
+    private static SignedObject of(byte[] payload, byte[] signature, String beginning)
+            throws SignatureRejectedException {
+        if (signature.length > MAX_SIGNATURE_BYTES) {
+            throw new SignatureRejectedException(
+                    Reason.MALFORMED, "it is larger than " + MAX_SIGNATURE_BYTES / 1024 + " KiB");
         }
         String text = latin1(payload);
         if (!text.startsWith(beginning)) {
-            throw new RefusedException(
+            throw new SignatureRejectedException(
                     Reason.MALFORMED, "the object does not begin with \"" + beginning.strip() + "\"");
         }
         String armored = latin1(signature);
@@ -112,35 +114,35 @@ record SignedObject(byte[] payload, String signature, Format format, Instant tim
         return new SignedObject(payload, single(armored, format), format, time(text));
     }
 
-    private static Format format(String armored) throws RefusedException {
+    private static Format format(String armored) throws SignatureRejectedException {
         Matcher begin = ARMOR.matcher(armored);
         if (!begin.lookingAt()) {
-            throw new RefusedException(Reason.MALFORMED, "it does not begin with \"-----BEGIN\"");
+            throw new SignatureRejectedException(Reason.MALFORMED, "it does not begin with \"-----BEGIN\"");
         }
         Optional<Format> known = Arrays.stream(Format.values())
                 .filter(format -> format.armor.equals(begin.group(1)))
                 .findFirst();
-        return known.orElseThrow(() -> new RefusedException(
+        return known.orElseThrow(() -> new SignatureRejectedException(
                 Reason.UNSUPPORTED,
                 begin.group(1).equals("SIGNED MESSAGE") ? "X.509 (S/MIME)" : "\"" + begin.group(1) + "\""));
     }
 
-    /** One armored block, and nothing after it: text after it would look signed to people, and it is not. */
-    private static String single(String armored, Format format) throws RefusedException {
+    /** Requires exactly one armored block. Text after the block would appear to be signed although it is not. */
+    private static String single(String armored, Format format) throws SignatureRejectedException {
         String stripped = armored.replaceAll("[ \\t\\r\\n]+\\z", "");
         int end = stripped.indexOf(format.end());
         if (end < 0 || end + format.end().length() != stripped.length()) {
-            throw new RefusedException(
+            throw new SignatureRejectedException(
                     Reason.MALFORMED, "it does not end with \"" + format.end() + "\", or is not the only one");
         }
         return stripped + "\n";
     }
 
-    private static Instant time(String payload) throws RefusedException {
+    private static Instant time(String payload) throws SignatureRejectedException {
         int headers = payload.indexOf("\n\n");
         Matcher time = TIME.matcher(headers < 0 ? payload : payload.substring(0, headers));
         if (!time.find()) {
-            throw new RefusedException(Reason.MALFORMED, "the object has no time of its committer or tagger");
+            throw new SignatureRejectedException(Reason.MALFORMED, "the object has no time of its committer or tagger");
         }
         return Instant.ofEpochSecond(Long.parseLong(time.group(1)));
     }

@@ -13,10 +13,13 @@ import java.util.stream.Stream;
 
 /** The directory with trusted keys, mounted from a Secret or a ConfigMap. It is read again for each verification. */
 record SignerDirectory(Path path) {
-    private static final int MOST_FILES = 200;
+    private static final int MAX_FILES = 200;
 
-    /** To this link the kubelet mounts all keys of a Secret at once, so that no mixture of two versions is read. */
-    private static final String VERSION = "..data";
+    /**
+     * The symlink that the kubelet swaps atomically when a Secret changes. Reading through it avoids mixing two
+     * versions.
+     */
+    private static final String DATA_LINK = "..data";
 
     TrustedKeys read() throws ExplainedException {
         List<KeyFile> files = new ArrayList<>();
@@ -24,7 +27,7 @@ record SignerDirectory(Path path) {
             Optional<byte[]> content = new MountedFile("signers", file).content();
             if (content.isEmpty()) {
                 throw new ExplainedException(
-                        "The keys of signers in " + path + " changed while they were read",
+                        "The trusted keys in " + path + " changed while they were read",
                         "They are read again automatically.");
             }
             files.add(new KeyFile(path.resolve(file.getFileName()).toString(), content.get()));
@@ -38,16 +41,16 @@ record SignerDirectory(Path path) {
 
     private List<Path> list() throws ExplainedException {
         try {
-            Path version = path.resolve(VERSION);
+            Path version = path.resolve(DATA_LINK);
             Path current = (Files.exists(version) ? version : path).toRealPath();
             try (Stream<Path> entries = Files.list(current)) {
                 List<Path> found = entries.filter(entry ->
                                 TrustedKeys.isKeyFile(entry.getFileName().toString()))
                         .sorted()
-                        .limit(MOST_FILES + 1)
+                        .limit(MAX_FILES + 1)
                         .toList();
-                if (found.size() > MOST_FILES) {
-                    throw missing("contains more than " + MOST_FILES + " files with keys");
+                if (found.size() > MAX_FILES) {
+                    throw missing("contains more than " + MAX_FILES + " files with keys");
                 }
                 return found;
             }

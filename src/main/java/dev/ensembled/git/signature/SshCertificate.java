@@ -5,10 +5,10 @@ import java.time.Instant;
 import java.util.List;
 import org.apache.sshd.common.config.keys.OpenSshCertificate;
 
-/** The certificate of an SSH key, by an authority that {@code allowed_signers} may name. */
+/** An SSH certificate, whose CA may be listed in {@code allowed_signers}. */
 record SshCertificate(OpenSshCertificate certificate) {
 
-    PublicKey ownKey() {
+    PublicKey signingKey() {
         return certificate.getCertPubKey();
     }
 
@@ -16,16 +16,16 @@ record SshCertificate(OpenSshCertificate certificate) {
         return certificate.getCaPubKey();
     }
 
-    /** Checks the signature of the authority, and that the certificate is for users and has no conditions. */
-    void verify() throws RefusedException {
+    /** Verifies the CA's signature, and that this is a user certificate without critical options. */
+    void verify() throws SignatureRejectedException {
         if (certificate.getType() != OpenSshCertificate.Type.USER) {
-            throw new RefusedException(Reason.UNSUPPORTED, "SSH certificate of a host, of " + name());
+            throw new SignatureRejectedException(Reason.UNSUPPORTED, "SSH certificate of a host, of " + name());
         }
-        if (authority() instanceof OpenSshCertificate || ownKey() instanceof OpenSshCertificate) {
-            throw new RefusedException(Reason.UNSUPPORTED, "SSH certificate of a certificate, of " + name());
+        if (authority() instanceof OpenSshCertificate || signingKey() instanceof OpenSshCertificate) {
+            throw new SignatureRejectedException(Reason.UNSUPPORTED, "SSH certificate of a certificate, of " + name());
         }
         if (!certificate.getCriticalOptions().isEmpty()) {
-            throw new RefusedException(
+            throw new SignatureRejectedException(
                     Reason.UNSUPPORTED,
                     "SSH certificate with the critical options "
                             + certificate.getCriticalOptionsMap().keySet() + ", of " + name());
@@ -33,16 +33,16 @@ record SshCertificate(OpenSshCertificate certificate) {
         SshSignature.verify(authority(), certificate.getSignature(), certificate.getMessage());
     }
 
-    void refuseOutside(List<Instant> times) throws RefusedException {
+    void requireValidAt(List<Instant> times) throws SignatureRejectedException {
         for (Instant time : times) {
             long seconds = time.getEpochSecond();
             if (Long.compareUnsigned(seconds, certificate.getValidAfter()) < 0) {
-                throw new RefusedException(
+                throw new SignatureRejectedException(
                         Reason.NOT_YET_VALID,
                         name() + ", whose certificate is valid from " + time(certificate.getValidAfter()));
             }
             if (Long.compareUnsigned(seconds, certificate.getValidBefore()) >= 0) {
-                throw new RefusedException(
+                throw new SignatureRejectedException(
                         Reason.EXPIRED_KEY,
                         name() + ", whose certificate expired " + time(certificate.getValidBefore()));
             }
@@ -56,12 +56,12 @@ record SshCertificate(OpenSshCertificate certificate) {
                         .toString();
     }
 
-    /** The first principal of the certificate that the authority may certify. */
-    String principal(SshPatterns allowed) throws RefusedException {
+    /** Returns the certificate's first principal that the CA is allowed to certify. */
+    String principal(SshPatterns allowed) throws SignatureRejectedException {
         return certificate.getPrincipals().stream()
                 .filter(allowed::match)
                 .findFirst()
-                .orElseThrow(() -> new RefusedException(
+                .orElseThrow(() -> new SignatureRejectedException(
                         Reason.WRONG_PRINCIPAL,
                         (certificate.getPrincipals().isEmpty()
                                         ? "no principals"
@@ -70,6 +70,6 @@ record SshCertificate(OpenSshCertificate certificate) {
     }
 
     private String name() {
-        return SshSignature.name(ownKey());
+        return SshSignature.name(signingKey());
     }
 }

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * A list of patterns as in ssh_config(5): {@code *} and {@code ?} are wildcards, and a name that matches a pattern with
- * {@code !} does not match the list.
+ * A pattern list as in ssh_config(5): {@code *} and {@code ?} are wildcards, and a match with a pattern that starts
+ * with {@code !} excludes the name.
  */
 record SshPatterns(List<String> patterns) {
     SshPatterns {

@@ -10,13 +10,13 @@ import java.util.Optional;
 import org.apache.sshd.common.util.buffer.ByteArrayBuffer;
 
 /**
- * A public key as OpenSSH writes it: type and base64. Two keys are the same if their encodings are, whether or not their
- * type is known here.
+ * A public key in OpenSSH's text form: type and base64. Keys are equal if their encodings are, even if their type is
+ * unsupported.
  */
 record SshPublicKeyText(String type, String base64) {
     private static final byte[] KRL = "SSHKRL".getBytes(StandardCharsets.US_ASCII);
 
-    /** Reads the key at the beginning of a text; empty if there is none. A comment may follow. */
+    /** Parses the key at the start of the text, ignoring a trailing comment; empty if there is no key. */
     static Optional<SshPublicKeyText> at(String text) {
         String[] words = text.strip().split("[ \\t]+", 3);
         if (words.length < 2) {
@@ -24,20 +24,20 @@ record SshPublicKeyText(String type, String base64) {
         }
         try {
             byte[] blob = Base64.getDecoder().decode(words[1]);
-            String inside = new ByteArrayBuffer(blob).getString();
-            return inside.equals(words[0]) ? Optional.of(of(blob)) : Optional.empty();
+            String encodedType = new ByteArrayBuffer(blob).getString();
+            return encodedType.equals(words[0]) ? Optional.of(of(blob)) : Optional.empty();
         } catch (RuntimeException e) {
             return Optional.empty();
         }
     }
 
-    /** A key in its binary encoding. */
+    /** Creates a key from its binary encoding. */
     static SshPublicKeyText of(byte[] blob) {
         return new SshPublicKeyText(
                 new ByteArrayBuffer(blob).getString(), Base64.getEncoder().encodeToString(blob));
     }
 
-    /** Reads {@code revoked_keys}: one key in each line. */
+    /** Parses {@code revoked_keys}, which has one key per line. */
     static List<SshPublicKeyText> revoked(KeyFile file) throws ExplainedException {
         if (Arrays.equals(KRL, Arrays.copyOf(file.content(), KRL.length))) {
             throw file.invalid(

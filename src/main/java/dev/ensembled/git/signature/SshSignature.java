@@ -18,22 +18,22 @@ import org.apache.sshd.common.util.buffer.Buffer;
 import org.apache.sshd.common.util.buffer.ByteArrayBuffer;
 
 /**
- * An SSH signature, in the format that OpenSSH describes in PROTOCOL.sshsig.
+ * An SSH signature, as specified in OpenSSH's PROTOCOL.sshsig.
  *
- * @param key the key that signed, or a certificate for it
- * @param namespace what the signature is for; "git" for commits and tags
- * @param hash the name of the hash algorithm of the payload
- * @param signature algorithm and value
+ * @param key the signing key, or a certificate for it
+ * @param namespace the purpose of the signature; "git" for commits and tags
+ * @param hash the name of the payload's hash algorithm
+ * @param signature the encoded algorithm and value
  */
-@SuppressWarnings("ArrayRecordComponent") // never changed, and never compared
+@SuppressWarnings("ArrayRecordComponent") // never modified or compared
 record SshSignature(PublicKey key, String namespace, String hash, byte[] signature) {
     static final String GIT = "git";
     private static final byte[] MAGIC = "SSHSIG".getBytes(StandardCharsets.US_ASCII);
-    private static final int SMALLEST_RSA = 2048;
+    private static final int MIN_RSA_BITS = 2048;
 
     private static final Map<String, String> HASHES = Map.of("sha256", "SHA-256", "sha512", "SHA-512");
 
-    /** The signature algorithms of each type of key. Not SHA-1 (ssh-rsa), nor DSA. */
+    /** The accepted signature algorithms by key type. SHA-1 (ssh-rsa) and DSA are excluded. */
     private static final Map<String, Set<String>> ALGORITHMS = Map.of(
             "ssh-ed25519", Set.of("ssh-ed25519"),
             "ecdsa-sha2-nistp256", Set.of("ecdsa-sha2-nistp256"),
@@ -43,7 +43,7 @@ record SshSignature(PublicKey key, String namespace, String hash, byte[] signatu
             "sk-ssh-ed25519@openssh.com", Set.of("sk-ssh-ed25519@openssh.com"),
             "sk-ecdsa-sha2-nistp256@openssh.com", Set.of("sk-ecdsa-sha2-nistp256@openssh.com"));
 
-    static SshSignature parse(String armored) throws RefusedException {
+    static SshSignature parse(String armored) throws SignatureRejectedException {
         String begin = SignedObject.Format.SSH.begin();
         String end = SignedObject.Format.SSH.end();
         String base64 = armored.strip();
@@ -55,7 +55,7 @@ record SshSignature(PublicKey key, String namespace, String hash, byte[] signatu
             in.getRawBytes(magic);
             long version = in.getUInt();
             if (!MessageDigest.isEqual(magic, MAGIC) || version != 1) {
-                throw new RefusedException(Reason.MALFORMED, "it is no SSH signature of version 1");
+                throw new SignatureRejectedException(Reason.MALFORMED, "it is not a version 1 SSH signature");
             }
             PublicKey key = new ByteArrayBuffer(in.getBytes()).getRawPublicKey();
             String namespace = in.getString();
@@ -63,22 +63,23 @@ record SshSignature(PublicKey key, String namespace, String hash, byte[] signatu
             String hash = in.getString();
             byte[] signature = in.getBytes();
             if (in.available() > 0) {
-                throw new RefusedException(
+                throw new SignatureRejectedException(
                         Reason.MALFORMED, "the SSH signature is followed by " + in.available() + " bytes");
             }
             return new SshSignature(key, namespace, hash, signature);
         } catch (SshException | RuntimeException e) {
-            throw new RefusedException(Reason.MALFORMED, "the SSH signature cannot be read: " + e.getMessage());
+            throw new SignatureRejectedException(
+                    Reason.MALFORMED, "the SSH signature cannot be read: " + e.getMessage());
         }
     }
 
-    /** The key itself, also if the signature has a certificate for it. */
-    PublicKey ownKey() {
+    /** Returns the plain key, unwrapping it if the signature carries a certificate. */
+    PublicKey signingKey() {
         return key instanceof OpenSshCertificate certificate ? certificate.getCertPubKey() : key;
     }
 
     String keyName() {
-        return name(ownKey());
+        return name(signingKey());
     }
 
     static String name(PublicKey key) {
@@ -91,11 +92,12 @@ record SshSignature(PublicKey key, String namespace, String hash, byte[] signatu
         return SshPublicKeyText.of(out.getCompactData());
     }
 
-    /** Checks that the key made this signature over the payload, with an algorithm that is accepted. */
-    void verify(byte[] payload) throws RefusedException {
+    /** Verifies that the key made this signature over the payload, using an accepted algorithm. */
+    void verify(byte[] payload) throws SignatureRejectedException {
         String digest = HASHES.get(hash);
         if (digest == null) {
-            throw new RefusedException(Reason.WEAK_ALGORITHM, "hash algorithm \"" + hash + "\" of an SSH signature");
+            throw new SignatureRejectedException(
+                    Reason.WEAK_ALGORITHM, "hash algorithm \"" + hash + "\" of an SSH signature");
         }
         Buffer signed = new ByteArrayBuffer();
         signed.putRawBytes(MAGIC);
@@ -107,22 +109,23 @@ record SshSignature(PublicKey key, String namespace, String hash, byte[] signatu
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }
-        verify(ownKey(), signature, signed.getCompactData());
+        verify(signingKey(), signature, signed.getCompactData());
     }
 
     /**
-     * Checks a signature of a key.
+     * Verifies a signature made by a key.
      *
-     * @param signature algorithm and value, as SSH encodes them
+     * @param signature the algorithm and value, in SSH encoding
      */
-    static void verify(PublicKey key, byte[] signature, byte[] signed) throws RefusedException {
+    static void verify(PublicKey key, byte[] signature, byte[] signed) throws SignatureRejectedException {
         ByteArrayBuffer in = new ByteArrayBuffer(signature);
         String algorithm = in.getString();
         byte[] value = in.getBytes();
-        refuseWeak(key, algorithm);
+        rejectWeak(key, algorithm);
         boolean securityKey = key instanceof SecurityKeyPublicKey;
         if (!securityKey && in.available() > 0) {
-            throw new RefusedException(Reason.MALFORMED, "the value of the SSH signature is followed by other bytes");
+            throw new SignatureRejectedException(
+                    Reason.MALFORMED, "the value of the SSH signature is followed by other bytes");
         }
         boolean valid;
         try {
@@ -135,19 +138,21 @@ record SshSignature(PublicKey key, String namespace, String hash, byte[] signatu
             valid = false;
         }
         if (!valid) {
-            throw new RefusedException(Reason.BAD_SIGNATURE, "it is not a signature of this object by " + name(key));
+            throw new SignatureRejectedException(
+                    Reason.BAD_SIGNATURE, "it is not a signature of this object by " + name(key));
         }
     }
 
-    private static void refuseWeak(PublicKey key, String algorithm) throws RefusedException {
+    private static void rejectWeak(PublicKey key, String algorithm) throws SignatureRejectedException {
         Set<String> accepted = ALGORITHMS.getOrDefault(String.valueOf(KeyUtils.getKeyType(key)), Set.of());
         if (!accepted.contains(algorithm)) {
-            throw new RefusedException(Reason.WEAK_ALGORITHM, "algorithm \"" + algorithm + "\" of " + name(key));
+            throw new SignatureRejectedException(
+                    Reason.WEAK_ALGORITHM, "algorithm \"" + algorithm + "\" of " + name(key));
         }
-        if (key instanceof RSAPublicKey rsa && rsa.getModulus().bitLength() < SMALLEST_RSA) {
-            throw new RefusedException(
+        if (key instanceof RSAPublicKey rsa && rsa.getModulus().bitLength() < MIN_RSA_BITS) {
+            throw new SignatureRejectedException(
                     Reason.WEAK_ALGORITHM,
-                    name(key) + " with " + rsa.getModulus().bitLength() + " bits; the minimum is " + SMALLEST_RSA);
+                    name(key) + " with " + rsa.getModulus().bitLength() + " bits; the minimum is " + MIN_RSA_BITS);
         }
     }
 }

@@ -16,10 +16,10 @@ public final class TrustedKeys {
     }
 
     /**
-     * Reads keys from the content of files, by the file names: {@code *.asc} and {@code *.gpg} are OpenPGP public keys,
-     * {@code allowed_signers} and {@code revoked_keys} are as in ssh-keygen(1). Other files are ignored.
+     * Parses key files according to their names: {@code *.asc} and {@code *.gpg} are OpenPGP public keys, and {@code
+     * allowed_signers} and {@code revoked_keys} are as in ssh-keygen(1). Other files are ignored.
      *
-     * @throws ExplainedException if one of these files is invalid: it is not skipped, since it may revoke a key
+     * @throws ExplainedException if a key file is invalid; it cannot be skipped, because it might revoke a key
      */
     public static TrustedKeys of(List<KeyFile> files) throws ExplainedException {
         List<KeyFile> openPgp = new ArrayList<>();
@@ -38,7 +38,6 @@ public final class TrustedKeys {
         return new TrustedKeys(OpenPgpKeys.read(openPgp), new SshKeys(allowed, revoked));
     }
 
-    /** Whether a file of this name is read. */
     static boolean isKeyFile(String name) {
         return isOpenPgp(name) || name.equals("allowed_signers") || name.equals("revoked_keys");
     }
@@ -48,7 +47,7 @@ public final class TrustedKeys {
         return lower.endsWith(".asc") || lower.endsWith(".gpg");
     }
 
-    /** Whether no signature at all can be accepted. */
+    /** Whether there are no trusted keys, so that every signature is rejected. */
     public boolean isEmpty() {
         return openPgp.certificates().isEmpty() && ssh.allowed().isEmpty();
     }
@@ -65,7 +64,7 @@ public final class TrustedKeys {
      * The SSH keys.
      *
      * @param allowed the lines of allowed_signers
-     * @param revoked keys that are refused, whatever else is said about them
+     * @param revoked keys that are rejected even if they are allowed
      */
     record SshKeys(List<AllowedSigner> allowed, List<SshPublicKeyText> revoked) {
         SshKeys {

@@ -2,14 +2,14 @@ package dev.ensembled.git.signature;
 
 import java.util.Objects;
 
-/** The result of the check of one signature. */
+/** The result of verifying a signature. */
 public sealed interface Verdict {
 
     /**
      * The object is signed by a trusted key.
      *
-     * @param signer the user id of an OpenPGP key, or the principal of an SSH key; text from outside
-     * @param fingerprint the fingerprint of the OpenPGP primary key in hexadecimal, or of the SSH key as {@code SHA256:...}
+     * @param signer the user id of an OpenPGP key, or the principal of an SSH key; untrusted text
+     * @param fingerprint the OpenPGP primary key's fingerprint in hexadecimal, or the SSH key's as {@code SHA256:...}
      */
     record Verified(String signer, String fingerprint) implements Verdict {
         public Verified {
@@ -24,9 +24,9 @@ public sealed interface Verdict {
     }
 
     /**
-     * The object must not be followed.
+     * The object is rejected.
      *
-     * @param detail the key and what is wrong with it, for people; may contain text from outside
+     * @param detail a description of the key and the problem; may contain untrusted text
      */
     record Refused(Reason reason, String detail) implements Verdict {
         public Refused {

@@ -33,55 +33,55 @@ import javax.net.ssl.TrustManager;
 import org.eclipse.jgit.transport.http.HttpConnection;
 
 /**
- * One HTTP exchange for JGit over the JDK's client, which can be ended from outside at any time: during the TCP or TLS
- * handshake, and before, during and after the headers. Used by one thread.
+ * A JGit HTTP connection that uses the JDK's client, so that another thread can abort it at any point: during the TCP
+ * or TLS handshake, or before, during or after the headers. Used by one thread.
  */
 final class BoundedHttpConnection implements HttpConnection {
     private final HttpClient client;
     private final URL url;
     private final Deadline deadline;
-    private final HttpConnections fetch;
+    private final HttpConnections connections;
     private final HttpRequest.Builder request = HttpRequest.newBuilder();
     private final ByteArrayOutputStream body = new ByteArrayOutputStream();
     private String method = "GET";
     private HttpResponse<InputStream> response;
 
-    BoundedHttpConnection(HttpAccess access, URL url, Deadline deadline, HttpConnections fetch) {
+    BoundedHttpConnection(HttpAccess access, URL url, Deadline deadline, HttpConnections connections) {
         this.client = access.client();
         access.authorize(request);
         this.url = url;
         this.deadline = deadline;
-        this.fetch = fetch;
+        this.connections = connections;
     }
 
     @Override
     public void connect() throws IOException {
         if (response == null) {
-            fetch.requireNoFailure();
+            connections.requireNoFailure();
             try {
-                response = answered();
+                response = send();
             } catch (IOException e) {
-                fetch.failed(e);
+                connections.failed(e);
                 throw e;
             }
         }
     }
 
-    private HttpResponse<InputStream> answered() throws IOException {
+    private HttpResponse<InputStream> send() throws IOException {
         requireConfiguredServer(url.toString());
-        HttpResponse<InputStream> answer = exchange();
-        fetch.answered(HttpResponseInfo.of(answer.statusCode(), answer.headers()), answer.body());
-        Optional<String> location = answer.headers().firstValue("Location");
-        if (location.isPresent() && answer.statusCode() / 100 == 3) {
+        HttpResponse<InputStream> received = exchange();
+        connections.onResponse(HttpResponseInfo.of(received.statusCode(), received.headers()), received.body());
+        Optional<String> location = received.headers().firstValue("Location");
+        if (location.isPresent() && received.statusCode() / 100 == 3) {
             requireConfiguredServer(location.get());
         }
-        return answer;
+        return received;
     }
 
-    /** No other server may receive the credentials, and only the configured server may supply specs. */
+    /** Only the configured server may receive the credentials or supply specs. */
     private void requireConfiguredServer(String address) throws IOException {
         URI target = RedirectedException.target(url, address);
-        if (!fetch.configured().sameOrigin(target)) {
+        if (!connections.configured().sameOrigin(target)) {
             throw new RedirectedException(target);
         }
     }
@@ -105,7 +105,7 @@ final class BoundedHttpConnection implements HttpConnection {
         } catch (HttpTimeoutException e) {
             throw (IOException) new SocketTimeoutException("response timed out").initCause(e);
         } catch (ConnectException e) {
-            throw explained(e);
+            throw translate(e);
         }
     }
 
@@ -117,8 +117,8 @@ final class BoundedHttpConnection implements HttpConnection {
         }
     }
 
-    /** The client reports a host name that does not resolve as a failed connection. */
-    private IOException explained(ConnectException e) {
+    /** The client reports an unresolvable host name as a connection failure. */
+    private IOException translate(ConnectException e) {
         for (Throwable cause = e; cause != null; cause = cause.getCause()) {
             if (cause instanceof UnresolvedAddressException) {
                 return (IOException) new UnknownHostException(url.getHost()).initCause(e);
@@ -142,7 +142,7 @@ final class BoundedHttpConnection implements HttpConnection {
         return url;
     }
 
-    /** HTTP/2 has no reason phrase, so that no caller can rely on it. */
+    /** HTTP/2 has no reason phrase, so callers cannot rely on one anyway. */
     @Override
     public String getResponseMessage() {
         return "";
@@ -176,10 +176,14 @@ final class BoundedHttpConnection implements HttpConnection {
     @Override
     public InputStream getInputStream() throws IOException {
         connect();
-        return new BoundedStream(response.body(), deadline, fetch.allowance(), fetch::began);
+        return new BoundedStream(
+                response.body(), deadline, connections.maxResponseBytes(), connections::onResponsePrefix);
     }
 
-    /** Compressed responses are not requested: their length does not limit their content. Packs are compressed anyway. */
+    /**
+     * Never requests compression, because a size limit would not bound the decompressed content. Packs are already
+     * compressed.
+     */
     @Override
     public void setRequestProperty(String key, String value) {
         if ("Accept-Encoding".equalsIgnoreCase(key)) {
@@ -198,7 +202,7 @@ final class BoundedHttpConnection implements HttpConnection {
         return method;
     }
 
-    /** The request of a fetch has at most a few kilobytes, which are buffered until the response is requested. */
+    /** A fetch request has at most a few kilobytes, so it is buffered until the response is requested. */
     @Override
     public OutputStream getOutputStream() {
         return body;
@@ -211,37 +215,37 @@ final class BoundedHttpConnection implements HttpConnection {
 
     @Override
     public void setUseCaches(boolean useCaches) {
-        // the client has no caches
+        // The client has no caches.
     }
 
     @Override
     public void setConnectTimeout(int timeout) {
-        // the deadline of the fetch holds
+        // The fetch deadline applies instead.
     }
 
     @Override
     public void setReadTimeout(int timeout) {
-        // the deadline of the fetch holds
+        // The fetch deadline applies instead.
     }
 
     @Override
     public void setInstanceFollowRedirects(boolean follow) {
-        // JGit follows redirects itself, and checks them
+        // JGit follows and checks redirects itself.
     }
 
     @Override
     public void setDoOutput(boolean output) {
-        // known from whether a body was written
+        // Inferred from whether a body was written.
     }
 
     @Override
     public void setFixedLengthStreamingMode(int length) {
-        // the length of what was written is sent
+        // The length is that of the buffered body.
     }
 
     @Override
     public void setChunkedStreamingMode(int length) {
-        // the length of what was written is sent
+        // The length is that of the buffered body.
     }
 
     @Override

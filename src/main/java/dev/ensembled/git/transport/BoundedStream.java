@@ -9,27 +9,30 @@ import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
-/** Ends a body that arrives too slowly or is too long; {@link HttpConnections#end} closes a body that does not arrive. */
+/**
+ * Aborts a response body that is too slow or too long. A body that stalls completely is closed by {@link
+ * HttpConnections#end}.
+ */
 final class BoundedStream extends FilterInputStream {
-    private static final int BEGINNING = 1_024;
+    private static final int PREFIX_LENGTH = 1_024;
 
     private final Deadline deadline;
-    private final long allowed;
+    private final long maxBytes;
     private final Consumer<String> listener;
-    private final StringBuilder beginning = new StringBuilder();
+    private final StringBuilder prefix = new StringBuilder();
     private boolean notified;
     private long received;
 
     /**
      * Creates a stream for one body.
      *
-     * @param allowed the number of bytes that the body may have
-     * @param listener called once, with the beginning of the body
+     * @param maxBytes the maximum size of the body
+     * @param listener called once, with the first bytes of the body
      */
-    BoundedStream(InputStream in, Deadline deadline, long allowed, Consumer<String> listener) {
+    BoundedStream(InputStream in, Deadline deadline, long maxBytes, Consumer<String> listener) {
         super(in);
         this.deadline = deadline;
-        this.allowed = allowed;
+        this.maxBytes = maxBytes;
         this.listener = listener;
     }
 
@@ -59,15 +62,15 @@ final class BoundedStream extends FilterInputStream {
 
     private void onBytes(byte[] bytes, int offset, int count) throws LimitExceededException {
         received += count;
-        if (received > allowed) {
-            throw new LimitExceededException("the response exceeds " + allowed / (1024 * 1024) + " MiB");
+        if (received > maxBytes) {
+            throw new LimitExceededException("the response exceeds " + maxBytes / (1024 * 1024) + " MiB");
         }
         if (notified) {
             return;
         }
-        int first = Math.min(count, BEGINNING - beginning.length());
-        beginning.append(new String(bytes, offset, first, StandardCharsets.ISO_8859_1));
-        if (beginning.length() == BEGINNING) {
+        int first = Math.min(count, PREFIX_LENGTH - prefix.length());
+        prefix.append(new String(bytes, offset, first, StandardCharsets.ISO_8859_1));
+        if (prefix.length() == PREFIX_LENGTH) {
             notifyListener();
         }
     }
@@ -75,7 +78,7 @@ final class BoundedStream extends FilterInputStream {
     private void notifyListener() {
         if (!notified) {
             notified = true;
-            listener.accept(beginning.toString());
+            listener.accept(prefix.toString());
         }
     }
 

@@ -21,19 +21,19 @@ import org.eclipse.jgit.transport.CredentialsProvider;
 import org.eclipse.jgit.transport.sshd.ServerKeyDatabase;
 
 /**
- * Verifies the host key of the server by the mounted known_hosts file, and keeps the reason of a refusal:
+ * Verifies the server's host key against the mounted known_hosts file, and remembers why a key was rejected:
  *
  * <ol>
- *   <li>a key that the file marks as {@code @revoked} is refused, whatever else the file says about it;
- *   <li>a key that the file has for that host and port is accepted;
- *   <li>a key that the file has for that host without a port is accepted as well, unless the file has another key of its type for
- *       the port, as OpenSSH does it;
- *   <li>a certificate of an authority that the file trusts for that host ({@code @cert-authority}) is accepted; the SSH
- *       client has already checked its signature, its dates and its names;
- *   <li>every other key is refused: as changed if the file has other keys of that host, otherwise as unknown.
+ *   <li>a key marked {@code @revoked} is rejected, regardless of other entries;
+ *   <li>a key listed for the host and port is accepted;
+ *   <li>as in OpenSSH, a key listed for the host without a port is also accepted, unless a different key of the same
+ *       type is listed for the port;
+ *   <li>a certificate from a CA that is trusted for the host ({@code @cert-authority}) is accepted; the SSH client has
+ *       already checked its signature, dates and names;
+ *   <li>any other key is rejected: as changed if the file has other keys for the host, otherwise as unknown.
  * </ol>
  *
- * <p>The file is never changed.
+ * <p>The file is never modified.
  */
 final class HostKeys implements ServerKeyDatabase {
     private static final String REVOKED = "revoked";
@@ -45,7 +45,7 @@ final class HostKeys implements ServerKeyDatabase {
     private final int port;
     private final List<KnownHostEntry> entries;
     private final List<KnownHostEntry> withoutPort;
-    private volatile ExplainedException refusal;
+    private volatile ExplainedException rejection;
 
     private HostKeys(
             MountedFile file, String host, int port, List<KnownHostEntry> entries, List<KnownHostEntry> withoutPort) {
@@ -81,7 +81,7 @@ final class HostKeys implements ServerKeyDatabase {
         return new HostKeys(file, url.host(), port, entries, withoutPort);
     }
 
-    /** A line that cannot be parsed must not be skipped: it may revoke a key. */
+    /** An unparsable line cannot be skipped, because it might revoke a key. */
     private static KnownHostEntry entry(MountedFile file, String line, int number) throws ExplainedException {
         try {
             KnownHostEntry entry = KnownHostEntry.parseKnownHostEntry(line);
@@ -89,21 +89,21 @@ final class HostKeys implements ServerKeyDatabase {
                 return entry;
             }
         } catch (RuntimeException e) {
-            throw broken(file, number, e);
+            throw invalidLine(file, number, e);
         }
-        throw broken(file, number, null);
+        throw invalidLine(file, number, null);
     }
 
-    private static ExplainedException broken(MountedFile file, int number, Throwable cause) {
+    private static ExplainedException invalidLine(MountedFile file, int number, Throwable cause) {
         return file.failed(
                 "has an invalid line " + number,
                 "Each line must have the form \"HOST TYPE KEY\", as \"ssh-keyscan\" prints it: correct or remove the line.",
                 cause);
     }
 
-    /** Why the server was refused; empty if it was not refused. */
-    Optional<ExplainedException> refusal() {
-        return Optional.ofNullable(refusal);
+    /** Returns why the host key was rejected; empty if it was not. */
+    Optional<ExplainedException> rejection() {
+        return Optional.ofNullable(rejection);
     }
 
     @Override
@@ -121,37 +121,37 @@ final class HostKeys implements ServerKeyDatabase {
             PublicKey key,
             Configuration configuration,
             CredentialsProvider provider) {
-        Optional<ExplainedException> refusalOfKey = refusalOf(key);
-        refusal = refusalOfKey.orElse(null);
-        return refusalOfKey.isEmpty();
+        Optional<ExplainedException> result = check(key);
+        rejection = result.orElse(null);
+        return result.isEmpty();
     }
 
-    private Optional<ExplainedException> refusalOf(PublicKey key) {
+    private Optional<ExplainedException> check(PublicKey key) {
         Optional<OpenSshCertificate> certificate =
                 key instanceof OpenSshCertificate signed ? Optional.of(signed) : Optional.empty();
-        PublicKey own = certificate.map(OpenSshCertificate::getCertPubKey).orElse(key);
+        PublicKey hostKey = certificate.map(OpenSshCertificate::getCertPubKey).orElse(key);
         Optional<PublicKey> authority = certificate.map(OpenSshCertificate::getCaPubKey);
-        if (has(REVOKED, own) || authority.filter(one -> has(REVOKED, one)).isPresent()) {
-            return Optional.of(revoked(own));
+        if (has(REVOKED, hostKey) || authority.filter(ca -> has(REVOKED, ca)).isPresent()) {
+            return Optional.of(revoked(hostKey));
         }
         boolean known =
-                has(null, own) || authority.filter(one -> has(AUTHORITY, one)).isPresent();
-        if (known || isKnownWithoutPort(own, authority)) {
+                has(null, hostKey) || authority.filter(ca -> has(AUTHORITY, ca)).isPresent();
+        if (known || isKnownWithoutPort(hostKey, authority)) {
             return Optional.empty();
         }
-        return Optional.of(marked(null).isEmpty() ? unknown(own) : changed(own));
+        return Optional.of(marked(null).isEmpty() ? unknown(hostKey) : changed(hostKey));
     }
 
-    private boolean isKnownWithoutPort(PublicKey own, Optional<PublicKey> authority) {
+    private boolean isKnownWithoutPort(PublicKey hostKey, Optional<PublicKey> authority) {
         boolean changed = marked(null).stream()
                 .flatMap(entry -> key(entry).stream())
-                .anyMatch(key -> KeyUtils.getKeyType(key).equals(KeyUtils.getKeyType(own)));
+                .anyMatch(key -> KeyUtils.getKeyType(key).equals(KeyUtils.getKeyType(hostKey)));
         return withoutPort.stream().anyMatch(entry -> {
-            Optional<PublicKey> wanted =
-                    entry.getMarker() == null ? Optional.of(own).filter(key -> !changed) : authority;
-            return wanted.isPresent()
+            Optional<PublicKey> expected =
+                    entry.getMarker() == null ? Optional.of(hostKey).filter(key -> !changed) : authority;
+            return expected.isPresent()
                     && key(entry)
-                            .filter(key -> KeyUtils.compareKeys(key, wanted.get()))
+                            .filter(key -> KeyUtils.compareKeys(key, expected.get()))
                             .isPresent();
         });
     }
@@ -168,7 +168,7 @@ final class HostKeys implements ServerKeyDatabase {
                 .anyMatch(known -> KeyUtils.compareKeys(known, key));
     }
 
-    /** A key of a type that the client does not know is ignored: the client cannot have negotiated it with a server. */
+    /** Ignores a key of an unknown type, since the client cannot have negotiated that type with a server. */
     private static Optional<PublicKey> key(KnownHostEntry entry) {
         try {
             return Optional.ofNullable(
@@ -181,7 +181,7 @@ final class HostKeys implements ServerKeyDatabase {
     private ExplainedException revoked(PublicKey key) {
         return new ExplainedException(
                 "The host key of " + label() + " is marked as @revoked in " + file.path() + ": " + fingerprint(key),
-                "Do not remove the mark: a revoked key can be used to impersonate the server. Ask the operator of the server"
+                "Do not remove the mark: a revoked key can be used to impersonate the server. Ask the administrator of the server"
                         + " for the current host key.");
     }
 
@@ -193,7 +193,7 @@ final class HostKeys implements ServerKeyDatabase {
         return new ExplainedException(
                 "WARNING: the host key of " + label() + " has changed: the server presented " + fingerprint(key)
                         + ", but " + file.path() + " has " + known + ". Another server may be impersonating it",
-                "Do not just replace the key. Ask the operator of the server whether the host key was changed, and compare the"
+                "Do not just replace the key. Ask the administrator of the server whether the host key was changed, and compare the"
                         + " fingerprint with the published fingerprint. Replace the line of the host only if they are equal.");
     }
 
@@ -204,7 +204,7 @@ final class HostKeys implements ServerKeyDatabase {
         return new ExplainedException(
                 "The host key of " + label() + " is unknown: the server presented " + fingerprint(key) + ", but "
                         + file.path() + authorities,
-                "Compare the fingerprint with the fingerprint that the operator of the server publishes. Only if they are"
+                "Compare the fingerprint with the fingerprint that the administrator of the server publishes. Only if they are"
                         + " equal, add the output of \"ssh-keyscan " + (port == SSH_PORT ? "" : "-p " + port + " ")
                         + host + "\" to the file, which names the host as " + label() + ".");
     }

@@ -16,19 +16,19 @@ import org.eclipse.jgit.transport.http.HttpConnection;
 import org.eclipse.jgit.transport.http.HttpConnectionFactory;
 
 /**
- * Opens the HTTP connections of one fetch. All of them end at its deadline, and when it is cancelled: JGit's own
- * connections only limit the time between two bytes, so that a server which sends one byte per second would block a fetch
+ * Opens the HTTP connections for one fetch. All of them are aborted at the deadline or on cancellation. JGit's own
+ * connections only limit the time between two bytes, so a server that sends one byte per second would block a fetch
  * forever.
  */
 public final class HttpConnections implements HttpConnectionFactory {
     private static final Pattern OBJECT_FORMAT = Pattern.compile("object-format=(\\w+)");
 
-    /** By protocol version 2, servers that are not configured otherwise send any commit. */
+    /** With protocol version 2, servers send any commit by default. */
     private static final List<String> BY_ID =
             List.of("version 2", "allow-reachable-sha1-in-want", "allow-any-sha1-in-want");
 
     /** The maximum size of a list of refs, which is kept in memory. */
-    static final long LISTS = 16L * 1024 * 1024;
+    static final long MAX_REF_LIST_BYTES = 16L * 1024 * 1024;
 
     private final HttpAccess access;
     private final Deadline deadline;
@@ -37,8 +37,8 @@ public final class HttpConnections implements HttpConnectionFactory {
     private volatile IOException failure;
     private volatile InputStream lastBody;
     private volatile String advertisement = "";
-    private volatile long allowance = LISTS;
-    private volatile boolean ended;
+    private volatile long maxResponseBytes = MAX_REF_LIST_BYTES;
+    private volatile boolean aborted;
 
     public HttpConnections(HttpAccess access, Deadline deadline, RemoteUrl configured) {
         this.access = access;
@@ -46,17 +46,16 @@ public final class HttpConnections implements HttpConnectionFactory {
         this.configured = configured;
     }
 
-    /** The configured server, which is the only server that gets requests. */
+    /** The configured server, which is the only one that receives requests. */
     RemoteUrl configured() {
         return configured;
     }
 
-    /** The last response. */
     public HttpResponseInfo lastAnswer() {
         return lastAnswer;
     }
 
-    /** Why a request got no response that can be used; empty if every request got a usable response. */
+    /** Returns why a request got no usable response; empty if none failed. */
     public Optional<IOException> failure() {
         return Optional.ofNullable(failure);
     }
@@ -65,7 +64,9 @@ public final class HttpConnections implements HttpConnectionFactory {
         failure = cause;
     }
 
-    /** The first failure ends the fetch: JGit would try other requests, and would report the last response instead. */
+    /**
+     * The first failure aborts the fetch. Otherwise JGit would try other requests and report only the last response.
+     */
     void requireNoFailure() throws IOException {
         IOException first = failure;
         if (first != null) {
@@ -74,47 +75,47 @@ public final class HttpConnections implements HttpConnectionFactory {
     }
 
     /**
-     * The object format of the server, if the server advertises it as a capability. JGit ignores this capability and
-     * treats what follows as a broken connection.
+     * Returns the object format that the server advertises, if any. JGit ignores this capability and misreports the
+     * result as a broken connection.
      */
     public Optional<String> objectFormat() {
         Matcher format = OBJECT_FORMAT.matcher(advertisement);
         return format.find() ? Optional.of(format.group(1)) : Optional.empty();
     }
 
-    /** Whether the server says that it allows to fetch commits by their ids. */
+    /** Whether the server advertises that commits can be fetched by id. */
     public boolean commitsById() {
         return BY_ID.stream().anyMatch(advertisement::contains);
     }
 
-    /** Sets the number of bytes that each further response may have. */
-    void allow(long bytes) {
-        allowance = bytes;
+    /** Sets the maximum size of each subsequent response. */
+    void limitResponses(long bytes) {
+        maxResponseBytes = bytes;
     }
 
-    long allowance() {
-        return allowance;
+    long maxResponseBytes() {
+        return maxResponseBytes;
     }
 
-    /** Called with the beginning of a response. */
-    void began(String answer) {
+    /** Called with the first bytes of each response. */
+    void onResponsePrefix(String response) {
         if (advertisement.isEmpty()) {
-            advertisement = answer;
+            advertisement = response;
         }
     }
 
-    /** Called for each response, with its body, which may not have arrived completely. */
-    void answered(HttpResponseInfo answer, InputStream body) throws IOException {
-        lastAnswer = answer;
+    /** Called for each response. Its body may still be arriving. */
+    void onResponse(HttpResponseInfo response, InputStream body) throws IOException {
+        lastAnswer = response;
         lastBody = body;
-        if (ended) {
+        if (aborted) {
             end();
         }
     }
 
-    /** Ends the wait for a body; an interrupt of its reader does not. May be called by any thread. */
+    /** Aborts a read of the response body, which an interrupt does not do. May be called by any thread. */
     public void end() throws IOException {
-        ended = true;
+        aborted = true;
         InputStream body = lastBody;
         if (body != null) {
             body.close();
@@ -126,7 +127,7 @@ public final class HttpConnections implements HttpConnectionFactory {
         return new BoundedHttpConnection(access, url, deadline, this);
     }
 
-    /** The client finds the same proxy by itself. */
+    /** The client selects the same proxy itself. */
     @Override
     public HttpConnection create(URL url, Proxy proxy) {
         return create(url);

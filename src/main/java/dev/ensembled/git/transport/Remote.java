@@ -28,7 +28,7 @@ import org.eclipse.jgit.transport.TagOpt;
 import org.eclipse.jgit.transport.Transport;
 import org.eclipse.jgit.transport.TransportHttp;
 
-/** The repository on the server, for one fetch. Closing it ends its SSH sessions. */
+/** The remote repository, for the duration of one fetch. Closing it closes its SSH sessions. */
 public final class Remote implements AutoCloseable {
     private final GitSettings settings;
     private final Credentials credentials;
@@ -45,7 +45,9 @@ public final class Remote implements AutoCloseable {
         this.ssh = settings.url().isSsh() ? Optional.of(SshSessions.open(settings)) : Optional.empty();
     }
 
-    /** The newest commit of the reference; transfers no objects, and no list if the commit is configured by its id. */
+    /**
+     * Returns the newest commit of the reference. Transfers no objects, and for a fixed commit not even a list of refs.
+     */
     public Tip tip(Repository local) throws IOException, ExplainedException {
         Reference reference = settings.reference();
         if (reference.fixed().isPresent()) {
@@ -62,55 +64,55 @@ public final class Remote implements AutoCloseable {
         return tip.get();
     }
 
-    /** Transfers what is read of the newest commit, which may be newer than the commit that {@link #tip} returned. */
+    /** Transfers the needed parts of the newest commit, which may be newer than the one {@link #tip} returned. */
     public Tip fetch(Repository local, ProgressMonitor monitor, boolean fresh) throws IOException {
-        http.allow(PackLimits.ofThisProcess().bytes() + HttpConnections.LISTS);
+        http.limitResponses(PackLimits.ofThisProcess().bytes() + HttpConnections.MAX_REF_LIST_BYTES);
         try {
             return new ShallowFetch(local, this::open, settings, monitor).run(fresh);
         } finally {
-            http.allow(HttpConnections.LISTS);
+            http.limitResponses(HttpConnections.MAX_REF_LIST_BYTES);
         }
     }
 
-    /** Finds out whether the commit that was transferred last is a descendant of another one. */
+    /** Determines whether the last transferred commit is a descendant of {@code ancestor}. */
     public Descent descent(Repository local, ProgressMonitor monitor, ObjectId commit, ObjectId ancestor)
             throws IOException {
-        http.allow(PackLimits.ofHistory().bytes() + HttpConnections.LISTS);
+        http.limitResponses(PackLimits.ofHistory().bytes() + HttpConnections.MAX_REF_LIST_BYTES);
         try {
             return new HistoryFetch(local, this::open, settings, monitor).of(commit, ancestor);
         } finally {
-            http.allow(HttpConnections.LISTS);
+            http.limitResponses(HttpConnections.MAX_REF_LIST_BYTES);
         }
     }
 
-    /** Why the server's key was refused; empty if it was not refused. */
+    /** Returns why the server's host key was rejected; empty if it was not. */
     public Optional<ExplainedException> refusedServer() {
-        return ssh.flatMap(sessions -> sessions.hostKeys().refusal());
+        return ssh.flatMap(sessions -> sessions.hostKeys().rejection());
     }
 
     /**
-     * A server whose object ids are longer (SHA-256) closes the connection, over SSH without an error that JGit reports. By
-     * protocol version 0 it sends its ids first, so that the reason can be reported.
+     * A server with SHA-256 object ids closes the connection, and over SSH JGit reports no reason. With protocol
+     * version 0 the server sends its ids first, so a retry with that version reveals the cause.
      */
-    private Collection<Ref> refs(Repository local, RefSpec wanted) throws IOException {
+    private Collection<Ref> refs(Repository local, RefSpec spec) throws IOException {
         try {
-            return ask(local, wanted);
+            return listRefs(local, spec);
         } catch (TransportException e) {
             if (!settings.url().isSsh() || !(e.getCause() instanceof EOFException) || deadline.passed()) {
                 throw e;
             }
             local.getConfig().setString("protocol", null, "version", "0");
             try {
-                return ask(local, wanted);
+                return listRefs(local, spec);
             } finally {
                 local.getConfig().unset("protocol", null, "version");
             }
         }
     }
 
-    private Collection<Ref> ask(Repository local, RefSpec wanted) throws IOException {
+    private Collection<Ref> listRefs(Repository local, RefSpec spec) throws IOException {
         try (Transport transport = open(local);
-                FetchConnection connection = transport.openFetch(List.of(wanted))) {
+                FetchConnection connection = transport.openFetch(List.of(spec))) {
             return List.copyOf(connection.getRefs());
         }
     }

@@ -21,8 +21,8 @@ import org.apache.sshd.common.session.SessionContext;
 import org.apache.sshd.common.util.security.SecurityUtils;
 
 /**
- * Reads the mounted private key before the first request to the server, so that an error in the key is reported as such, and
- * not as a server that refuses the key. Used once.
+ * Reads the mounted private key before the first request, so that a broken key is reported as such and not as a
+ * rejection by the server. An instance is used once.
  */
 final class SshKey {
     private final MountedFile file;
@@ -36,7 +36,7 @@ final class SshKey {
         this.passphrase = passphrase;
     }
 
-    /** Reads the keys of the file. */
+    /** Reads the key pairs in the private key file. */
     static List<KeyPair> read(GitSettings.Files files) throws ExplainedException {
         MountedFile key = new MountedFile("private key", files.privateKey().orElseThrow());
         Optional<String> passphrase = files.password().isPresent()
@@ -86,7 +86,7 @@ final class SshKey {
         return file.failed(kind(content), "Mount a complete private key in OpenSSH or PEM format.", cause);
     }
 
-    /** The kind of a file that was mounted by mistake; never shows any of its content. */
+    /** Describes a file that was mounted by mistake, without revealing any of its content. */
     private static String kind(String content) {
         String text = content.strip();
         if (text.matches("(?s)(ssh|ecdsa|sk)-\\S+ .*")

@@ -10,11 +10,11 @@ import org.eclipse.jgit.transport.sshd.SshdSessionFactory;
 import org.eclipse.jgit.transport.sshd.SshdSessionFactoryBuilder;
 
 /**
- * Creates SSH sessions that use only the mounted key and the mounted known hosts: no agent, no configuration and no keys of
- * the user that runs the process.
+ * Creates SSH sessions that use only the mounted key and known hosts, and ignore the agent, configuration and keys of
+ * the user who runs the process.
  *
- * @param factory the factory for one fetch; must be closed after the fetch
- * @param hostKeys the verification of the server's host key
+ * @param factory the factory for one fetch; must be closed afterwards
+ * @param hostKeys verifies the server's host key
  */
 record SshSessions(SshdSessionFactory factory, HostKeys hostKeys) implements AutoCloseable {
 

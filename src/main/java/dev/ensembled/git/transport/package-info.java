@@ -1,2 +1,2 @@
-/** Connections to the Git server, by HTTP and SSH, with limits and a deadline. */
+/** HTTP and SSH connections to the Git server, with size limits and a deadline. */
 package dev.ensembled.git.transport;

@@ -9,14 +9,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The content of one commit below the configured path.
+ * The content of a commit below the configured path.
  *
- * @param commit the full id of the commit
- * @param time when it was committed, by the committer's clock
- * @param message the first line of the commit message, for people
+ * @param commit the full commit id
+ * @param time the commit time, by the committer's clock
+ * @param message the first line of the commit message
  * @param files the YAML files, and the kustomizations that may use them as patches
- * @param notes what was not read, and why, and how the commit was chosen; for people
- * @param unread directories that were not read: submodules and symbolic links
+ * @param notes notes for the user on what was skipped and why, and on how the commit was chosen
+ * @param unread the directories that were not read: submodules and symbolic links
  * @param signer who signed the commit; empty if no signature was required
  */
 public record CommitFiles(
@@ -33,14 +33,14 @@ public record CommitFiles(
         unread = Set.copyOf(unread);
     }
 
-    /** The same commit, with more notes. */
+    /** Returns a copy with additional notes. */
     public CommitFiles with(List<String> more) {
         List<String> all = new ArrayList<>(notes);
         all.addAll(more);
         return new CommitFiles(commit, time, message, files, all, unread, signer);
     }
 
-    /** The same commit, without the text of its files. */
+    /** Returns a copy without the file contents. */
     public CommitFiles withoutText() {
         List<SourceFile> names = files.stream()
                 .map(file -> new SourceFile(file.path(), "", file.refusal(), file.context()))

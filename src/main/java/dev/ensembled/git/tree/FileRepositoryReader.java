@@ -31,8 +31,8 @@ import org.eclipse.jgit.storage.file.FileRepositoryBuilder;
 import org.eclipse.jgit.util.FS;
 
 /**
- * The repository of a {@code file:} URL. It is read in place: there is nothing to transfer, and a transfer inside one
- * process would compute a pack in the memory of this process, whatever the size of its objects.
+ * Reads the repository of a {@code file:} URL in place. An in-process transfer would be pointless, and would build a
+ * pack in this process's memory however large its objects are.
  */
 public final class FileRepositoryReader {
     private final GitSettings settings;
@@ -44,9 +44,9 @@ public final class FileRepositoryReader {
     /**
      * Reads the newest commit of the reference.
      *
-     * @param previous the last snapshot, which is returned if the commit is the same
+     * @param previous the last snapshot, which is returned if the commit is unchanged
      * @param order decides whether the commit may be accepted
-     * @param progress is informed about each phase, and may cancel the search in the history
+     * @param progress is notified of each phase, and may cancel the history search
      */
     public CommitFiles read(Optional<CommitFiles> previous, CommitOrder order, Progress progress)
             throws IOException, ExplainedException {
@@ -73,7 +73,7 @@ public final class FileRepositoryReader {
         }
     }
 
-    /** What the reader is doing, and whether it should stop. */
+    /** Receives the reader's current phase, and can cancel it. */
     public interface Progress {
         void begins(String phase);
 
@@ -107,7 +107,7 @@ public final class FileRepositoryReader {
         };
     }
 
-    /** Opens the repository, if its format can be read. */
+    /** Opens the repository, if its format is supported. */
     public Repository open() throws IOException, ExplainedException {
         File directory = directory();
         checkFormat(directory);
@@ -131,7 +131,7 @@ public final class FileRepositoryReader {
         return found;
     }
 
-    /** The configuration is checked first, since JGit reports a repository of an unknown format as damaged. */
+    /** Checks the configuration first, because JGit reports a repository with an unknown format as damaged. */
     private void checkFormat(File directory) throws IOException, ExplainedException {
         FileBasedConfig config = new FileBasedConfig(new File(directory, Constants.CONFIG), FS.DETECTED);
         try {

@@ -6,17 +6,17 @@ import java.util.Optional;
 import java.util.Set;
 import org.eclipse.jgit.lib.Config;
 
-/** Decides from the configuration of a local repository whether its format can be read. Pure. */
+/** Determines from a local repository's configuration whether its format is supported. */
 final class RepositoryFormat {
     private static final String EXTENSIONS = "extensions";
 
-    /** Extensions that do not change how a commit is read. */
+    /** Extensions that do not affect how a commit is read. */
     private static final Set<String> HARMLESS =
             Set.of("noop", "noop-v1", "preciousobjects", "partialclone", "worktreeconfig", "relativeworktrees");
 
     private RepositoryFormat() {}
 
-    /** What cannot be read, and why; empty if the repository can be read. */
+    /** Describes the unsupported feature; empty if the repository can be read. */
     static Optional<String> unreadable(Config config) {
         int version = config.getInt("core", null, "repositoryformatversion", 0);
         if (version > 1) {

@@ -32,17 +32,17 @@ import org.eclipse.jgit.revwalk.RevCommit;
 import org.eclipse.jgit.treewalk.TreeWalk;
 
 /**
- * Reads the YAML files of one commit from the object store. There is no checkout, so that no link, filter or hook of a
- * repository can reach the file system. An instance reads one commit, once.
+ * Reads the YAML files of a commit from the object store. There is no checkout, so a repository's links, filters and
+ * hooks cannot reach the file system. An instance is used once, for one commit.
  */
 public final class TreeReader {
     public static final int LARGEST_FILE = YamlText.MAX_BYTES;
-    /** Of a file that is larger, not even the beginning is read. */
-    static final long LARGEST_SEEN = 4L * 1024 * 1024;
+    /** Files above this size are not read at all, not even in part. */
+    static final long MAX_INSPECTED_BYTES = 4L * 1024 * 1024;
 
-    private static final int MOST_ENTRIES = 1_000_000;
-    private static final int LONGEST_PATH = 1_024;
-    private static final int LONGEST_LINK = 4_096;
+    private static final int MAX_ENTRIES = 1_000_000;
+    private static final int MAX_PATH_LENGTH = 1_024;
+    private static final int MAX_LINK_LENGTH = 4_096;
 
     private final ObjectReader objects;
     private final RevCommit commit;
@@ -58,7 +58,7 @@ public final class TreeReader {
     /**
      * Creates a reader for one commit.
      *
-     * @param mayBeMissing whether a file that is missing was left out because of its size
+     * @param mayBeMissing tests whether a missing file was omitted because of its size
      */
     public TreeReader(ObjectReader objects, RevCommit commit, String path, Predicate<ObjectId> mayBeMissing) {
         this.objects = objects;
@@ -67,7 +67,7 @@ public final class TreeReader {
         this.mayBeMissing = mayBeMissing;
     }
 
-    /** Returns the files that were left out because of their size, after the others were read. */
+    /** Returns the files that were omitted because of their size. Valid after {@link #read}. */
     public Set<ObjectId> missing() {
         return missing;
     }
@@ -75,7 +75,7 @@ public final class TreeReader {
     /**
      * Reads the files.
      *
-     * @param signer who signed the commit, for the result
+     * @param signer the commit's signer, which is copied to the result
      */
     public CommitFiles read(Optional<Verified> signer) throws IOException, ExplainedException {
         try (TreeWalk walk = new TreeWalk(objects)) {
@@ -87,7 +87,7 @@ public final class TreeReader {
         }
         for (Map.Entry<String, ObjectId> above :
                 ShallowFetch.kustomizationsAbove(objects, commit, path).entrySet()) {
-            // A clone that an earlier version has made lacks it until the next commit.
+            // A clone made by an earlier version lacks this file until the next commit.
             if (objects.has(above.getValue())) {
                 add(file(above.getKey(), above.getValue()).asContext());
             }
@@ -127,38 +127,39 @@ public final class TreeReader {
         if (Thread.interrupted()) {
             throw new InterruptedIOException("reading of the commit cancelled");
         }
-        if (++entries > MOST_ENTRIES) {
+        if (++entries > MAX_ENTRIES) {
             throw new ExplainedException(
-                    "Commit " + commit.name() + " has more than " + MOST_ENTRIES + " files and directories",
+                    "Commit " + commit.name() + " has more than " + MAX_ENTRIES + " files and directories",
                     "Set the path to a directory that contains only specs.");
         }
         if (SpecFileName.isHidden(walk.getNameString())) {
             return;
         }
-        String full = path.isEmpty() ? walk.getPathString() : path + "/" + walk.getPathString();
+        String fullPath = path.isEmpty() ? walk.getPathString() : path + "/" + walk.getPathString();
         FileMode mode = walk.getFileMode(0);
-        boolean yaml = SpecFileName.isYaml(full);
-        if (mode == FileMode.TREE && full.length() > LONGEST_PATH) {
-            leaveOut(full.substring(0, LONGEST_PATH), "the path is too long (only its beginning is shown)");
+        boolean yaml = SpecFileName.isYaml(fullPath);
+        if (mode == FileMode.TREE && fullPath.length() > MAX_PATH_LENGTH) {
+            skip(fullPath.substring(0, MAX_PATH_LENGTH), "the path is too long (only its beginning is shown)");
         } else if (mode == FileMode.TREE) {
             walk.enterSubtree();
-        } else if (yaml && full.length() > LONGEST_PATH) {
+        } else if (yaml && fullPath.length() > MAX_PATH_LENGTH) {
             add(SourceFile.refused(
-                    full.substring(0, LONGEST_PATH) + "...",
-                    "the path has " + full.length() + " characters; the maximum is " + LONGEST_PATH
+                    fullPath.substring(0, MAX_PATH_LENGTH) + "...",
+                    "the path has " + fullPath.length() + " characters; the maximum is " + MAX_PATH_LENGTH
                             + ": use a shorter path",
                     new byte[0]));
         } else if (yaml) {
             add(
                     mode == FileMode.SYMLINK || mode == FileMode.GITLINK
-                            ? linked(full, walk)
-                            : file(full, walk.getObjectId(0)));
-        } else if (SpecFileName.isKustomization(full) && (mode.getBits() & FileMode.TYPE_MASK) == FileMode.TYPE_FILE) {
-            add(file(full, walk.getObjectId(0)).asContext());
+                            ? rejectLink(fullPath, walk)
+                            : file(fullPath, walk.getObjectId(0)));
+        } else if (SpecFileName.isKustomization(fullPath)
+                && (mode.getBits() & FileMode.TYPE_MASK) == FileMode.TYPE_FILE) {
+            add(file(fullPath, walk.getObjectId(0)).asContext());
         } else if (mode == FileMode.GITLINK) {
-            leaveOut(full, "submodules are not followed; put the specs into this repository");
-        } else if (mode == FileMode.SYMLINK && leadsToDirectory(full, walk.getObjectId(0))) {
-            leaveOut(full, "symbolic links are not followed; put the specs into a directory at this path");
+            skip(fullPath, "submodules are not followed; put the specs into this repository");
+        } else if (mode == FileMode.SYMLINK && leadsToDirectory(fullPath, walk.getObjectId(0))) {
+            skip(fullPath, "symbolic links are not followed; put the specs into a directory at this path");
         }
     }
 
@@ -173,20 +174,21 @@ public final class TreeReader {
         }
     }
 
-    private SourceFile file(String full, ObjectId id) throws IOException {
+    private SourceFile file(String fullPath, ObjectId id) throws IOException {
         OptionalLong size = size(id);
         if (size.isEmpty() || size.getAsLong() > LARGEST_FILE) {
-            String has = size.isPresent() ? size.getAsLong() + "" : "more than " + FetchFilter.LARGEST_FILE;
+            String sizeText = size.isPresent() ? size.getAsLong() + "" : "more than " + FetchFilter.LARGEST_FILE;
             return SourceFile.refused(
-                    full,
-                    "the file has " + has + " bytes; the maximum is " + LARGEST_FILE + ": split it into several files",
+                    fullPath,
+                    "the file has " + sizeText + " bytes; the maximum is " + LARGEST_FILE
+                            + ": split it into several files",
                     beginning(id));
         }
         ObjectLoader content = objects.open(id, Constants.OBJ_BLOB);
-        return SourceFile.of(full, content.getCachedBytes(LARGEST_FILE));
+        return SourceFile.of(fullPath, content.getCachedBytes(LARGEST_FILE));
     }
 
-    /** The size of a file, without reading it; empty if the file was left out because of its size. */
+    /** Returns a file's size without reading it; empty if the file was omitted because of its size. */
     private OptionalLong size(ObjectId file) throws IOException {
         try {
             return OptionalLong.of(objects.getObjectSize(file, Constants.OBJ_BLOB));
@@ -199,26 +201,26 @@ public final class TreeReader {
         }
     }
 
-    /** The beginning of a file that is too large for a spec; empty if the file is larger than {@link #LARGEST_SEEN}. */
+    /** Reads the beginning of a file that is too large for a spec; empty if it exceeds {@link #MAX_INSPECTED_BYTES}. */
     private byte[] beginning(ObjectId file) throws IOException {
         OptionalLong size = size(file);
-        if (size.isEmpty() || size.getAsLong() > LARGEST_SEEN) {
+        if (size.isEmpty() || size.getAsLong() > MAX_INSPECTED_BYTES) {
             return new byte[0];
         }
         try (InputStream in = objects.open(file, Constants.OBJ_BLOB).openStream()) {
-            return in.readNBytes((int) LARGEST_SEEN);
+            return in.readNBytes((int) MAX_INSPECTED_BYTES);
         }
     }
 
-    private SourceFile linked(String full, TreeWalk walk) throws IOException {
+    private SourceFile rejectLink(String fullPath, TreeWalk walk) throws IOException {
         FileMode mode = walk.getFileMode(0);
         return SourceFile.refused(
-                full,
+                fullPath,
                 "this is " + kind(mode) + ", which is not followed: replace it with the file",
-                mode == FileMode.SYMLINK ? target(full, walk.getObjectId(0)) : new byte[0]);
+                mode == FileMode.SYMLINK ? target(fullPath, walk.getObjectId(0)) : new byte[0]);
     }
 
-    /** The content of the target of a link, if the target is a file of this commit. */
+    /** Returns the content of a link's target, if the target is a file in this commit. */
     private byte[] target(String link, ObjectId id) throws IOException {
         Optional<String> resolved = resolved(link, id).filter(to -> !to.isEmpty());
         if (resolved.isEmpty()) {
@@ -230,15 +232,15 @@ public final class TreeReader {
         }
     }
 
-    private void leaveOut(String full, String why) throws ExplainedException {
+    private void skip(String fullPath, String reason) throws ExplainedException {
         if (unread.size() >= CommitSize.MAX_FILES) {
             throw new ExplainedException(
                     "Commit " + commit.name() + " has more than " + CommitSize.MAX_FILES
                             + " submodules and symbolic links",
                     "Set the path to a directory that contains only specs.");
         }
-        unread.add(full);
-        notes.add(full + " is skipped: " + why);
+        unread.add(fullPath);
+        notes.add(fullPath + " is skipped: " + reason);
     }
 
     private boolean leadsToDirectory(String link, ObjectId target) throws IOException {
@@ -253,11 +255,11 @@ public final class TreeReader {
 
     private Optional<String> resolved(String link, ObjectId target) throws IOException {
         OptionalLong size = size(target);
-        if (size.isEmpty() || size.getAsLong() > LONGEST_LINK) {
-            return Optional.empty(); // no file system allows a link of this length
+        if (size.isEmpty() || size.getAsLong() > MAX_LINK_LENGTH) {
+            return Optional.empty(); // no file system allows a link this long
         }
         String to = new String(
-                objects.open(target, Constants.OBJ_BLOB).getCachedBytes(LONGEST_LINK), StandardCharsets.UTF_8);
+                objects.open(target, Constants.OBJ_BLOB).getCachedBytes(MAX_LINK_LENGTH), StandardCharsets.UTF_8);
         return RelativePath.resolve(link, to);
     }
 

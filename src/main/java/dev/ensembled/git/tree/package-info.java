@@ -1,2 +1,2 @@
-/** The files of one commit. */
+/** Reads the files of a commit. */
 package dev.ensembled.git.tree;

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The last valid version of each ensemble, by the rules of docs/git.md, "What a commit changes". */
+/** A model of the store: the last valid version of each ensemble, according to docs/git.md, "What a commit changes". */
 final class ExpectedStore {
     private final Map<EnsembleId, Ensemble> all = new TreeMap<>();
     private final Map<Event, Integer> events = new EnumMap<>(Event.class);
@@ -35,12 +35,12 @@ final class ExpectedStore {
         return all;
     }
 
-    /** How often each of them has happened. */
+    /** How often each event has occurred. */
     Map<Event, Integer> events() {
         return events;
     }
 
-    /** What the commit changes. */
+    /** Applies a commit to the model. */
     void accept(String commit, RandomTree tree) {
         Map<EnsembleId, Definition> found = new TreeMap<>(tree.defined());
         Map<EnsembleId, Ensemble> before = new TreeMap<>(all);
@@ -68,9 +68,9 @@ final class ExpectedStore {
     }
 
     /**
-     * What would happen to an ensemble if nothing were left of it, and no confirmation were required.
+     * Returns what would happen to an ensemble, ignoring leftovers and confirmations.
      *
-     * @param found the definitions to accept, from which the new name of a renamed ensemble is removed
+     * @param found the definitions to accept; the new name of a renamed ensemble is removed from them
      */
     private static Event undefined(
             EnsembleId id,
@@ -101,7 +101,7 @@ final class ExpectedStore {
         return orphaned ? Event.ORPHANED : Event.REMOVED;
     }
 
-    /** Whether the commit removes the ensemble, so that another removal by the same commit waits for a confirmation. */
+    /** Whether this counts as a removal, so that further removals in the same commit need confirmation. */
     private static boolean counts(Event event, Ensemble stored, boolean mentioned) {
         boolean left = event == Event.REMOVED && mentioned;
         return removes(event, stored)
@@ -129,7 +129,7 @@ final class ExpectedStore {
         }
     }
 
-    /** An orphan is not deleted without a confirmation, since its status said that it keeps running. */
+    /** Deleting an orphan needs confirmation, because its status promised that it keeps running. */
     private static boolean waits(Event event, Ensemble stored) {
         return stored.state().equals("RemovalPending")
                 || (event == Event.REMOVED && stored.state().equals("Orphaned"));

@@ -37,8 +37,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A repository that grows through many commits with random content, valid and not, which a real source reads into a real
- * store; it leaves out some of them, as a slow daemon does (docs/testing.md).
+ * Grows a repository through many random commits, valid and invalid, while a real source reads them into a real store.
+ * The source skips some commits, as a slow daemon would (docs/testing.md).
  */
 class GrowingRepositoryTest {
     private static final int CHECKPOINT = 50;
@@ -99,13 +99,13 @@ class GrowingRepositoryTest {
         tree = new RandomTree(random);
         source.start();
         for (int count = 1; count <= commits; count++) {
-            // Asked before too: a retry may read the new commit and end before it is asked
+            // Check before committing too: a retry may read the new commit and finish before the second check.
             boolean retried = retries();
             String newest = commit("Commit " + count);
             if (retried || retries() || count == commits || random.chance(70)) {
                 read(newest);
                 if (random.chance(3)) {
-                    refuseForcePush();
+                    assertForcePushIsRejected();
                 }
             }
             if (count % CHECKPOINT == 0) {
@@ -142,7 +142,7 @@ class GrowingRepositoryTest {
         compare(newest);
     }
 
-    private void refuseForcePush() {
+    private void assertForcePushIsRejected() {
         if (accepted.size() < 2 || tree.isEmpty()) {
             return;
         }

@@ -10,22 +10,22 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A file of a commit, and what docs/git.md says about it.
+ * A file in a commit, with its expected meaning according to docs/git.md.
  *
- * @param kind how it is stored, and whether it is ours
- * @param content its bytes, one for each character; of a link its target, in which a leading slash stands for the root of the repository
+ * @param kind how the file is stored, and whether it declares an ensemble
+ * @param content the bytes, one per character; for a link, its target, where a leading slash means the repository root
  * @param valid the ensembles that its documents define
  * @param refused the ensembles that its invalid documents name
- * @param mentioned the ensemble that it mentions without defining it
+ * @param mentioned an ensemble that it mentions without defining
  */
 record RandomFile(
         Kind kind, String content, List<Definition> valid, Set<EnsembleId> refused, Optional<EnsembleId> mentioned) {
     enum Kind {
         /** Defines ensembles. */
         VALID,
-        /** Declares our kind, and has a violation. */
+        /** Declares a ZooKeeperEnsemble, and has a violation. */
         INVALID,
-        /** Does not declare our kind. */
+        /** Declares no ZooKeeperEnsemble. */
         OTHER,
         BLANK,
         LINK,
@@ -50,7 +50,7 @@ record RandomFile(
         return new RandomFile(Kind.VALID, text, all, Set.of(), Optional.empty());
     }
 
-    /** A file with an invalid document; its name counts if it can be read. */
+    /** A file with an invalid document, and the ensemble's name if that is readable. */
     static RandomFile invalid(String text, Optional<EnsembleId> named) {
         return new RandomFile(Kind.INVALID, text, List.of(), named.map(Set::of).orElse(Set.of()), Optional.empty());
     }
@@ -59,7 +59,7 @@ record RandomFile(
         return of(Kind.OTHER, content);
     }
 
-    /** A file of another kind, with the text of an ensemble in it. */
+    /** A file of a different kind that contains the text of an ensemble. */
     static RandomFile mentioning(EnsembleId id, String text) {
         return new RandomFile(Kind.OTHER, text, List.of(), Set.of(), Optional.of(id));
     }

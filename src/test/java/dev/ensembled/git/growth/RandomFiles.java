@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** Files with random content, from a seed: what users write, and what they write by mistake. */
+/** Generates random files from a seed, including the mistakes that users make. */
 final class RandomFiles {
     private static final int ENSEMBLES = 12;
     private static final int OVERSIZED = 256 * 1024;
@@ -21,7 +21,7 @@ final class RandomFiles {
         this.random = random;
     }
 
-    /** A file that defines an ensemble, mostly the one that belongs to the file, and sometimes another one as well. */
+    /** Returns a file that defines an ensemble, usually its own, and sometimes a second one. */
     RandomFile valid(int file) {
         List<Definition> all = new ArrayList<>(List.of(definition(chance(85) ? id(file) : anyId())));
         if (chance(15)) {
@@ -71,7 +71,7 @@ final class RandomFiles {
         return random.nextInt(bound);
     }
 
-    /** Bytes that are no UTF-8. */
+    /** Bytes that are not valid UTF-8. */
     private String garbage() {
         StringBuilder bytes = new StringBuilder("\u00ff");
         random.ints(200, 0, 256).forEach(one -> bytes.append((char) one));

@@ -63,7 +63,7 @@ final class RandomTree {
         }
     }
 
-    /** Replaces a directory by a submodule or a link to another directory. */
+    /** Replaces a directory with a submodule, or with a link to a different directory. */
     private void hide() {
         files.keySet().removeIf(path -> path.startsWith(HIDEABLE + "/"));
         files.put(HIDEABLE, RandomFile.of(random.chance(50) && has(ROOT + "/a/") ? Kind.LINK : Kind.SUBMODULE, "a"));
@@ -88,7 +88,7 @@ final class RandomTree {
         }
     }
 
-    /** Writes what differs from the files that it wrote last. */
+    /** Writes the changes since the last call. */
     void writeTo(ConfigRepo repo) {
         Set<String> removed = new HashSet<>(written.keySet());
         removed.removeAll(files.keySet());
@@ -102,7 +102,7 @@ final class RandomTree {
         written = Map.copyOf(files);
     }
 
-    /** Whether there is anything in the directory that the source follows. */
+    /** Whether the followed directory is empty. */
     boolean isEmpty() {
         return files.isEmpty();
     }
@@ -116,7 +116,7 @@ final class RandomTree {
         return files.containsKey(HIDEABLE) && path.startsWith(HIDEABLE + "/");
     }
 
-    /** The ensembles that exactly one document names, which is valid. */
+    /** The ensembles named by exactly one document, which must be valid. */
     Map<EnsembleId, Definition> defined() {
         Map<EnsembleId, Definition> defined = new TreeMap<>();
         Set<EnsembleId> refused = refused();
@@ -124,7 +124,7 @@ final class RandomTree {
         return defined;
     }
 
-    /** The ensembles that an invalid document names, or several documents. */
+    /** The ensembles named by an invalid document, or by several documents. */
     Set<EnsembleId> refused() {
         Set<EnsembleId> refused = new HashSet<>();
         files.values().forEach(file -> refused.addAll(file.refused()));

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Packs that Git made and hostile packs, before they are parsed. */
+/** Tests the checks that run before parsing, on packs made by Git and on hostile packs. */
 @Tag("integration")
 class PackScanTest {
     private static final long ANY = Long.MAX_VALUE;
@@ -29,7 +29,7 @@ class PackScanTest {
     Path directory;
 
     @Test
-    void aChainOfDifferencesCostsWhatIsInMemoryAtOnce() {
+    void deltaChainCostsOnlyItsPeakMemory() {
         DeltaMemory chain = new DeltaMemory();
         chain.whole(12, 1_000);
         chain.delta(100, 12, 2_000, 10);
@@ -51,7 +51,7 @@ class PackScanTest {
     }
 
     @Test
-    void packOfGitPassesAtAnyChunkSizeWithinTheLimits() throws Exception {
+    void gitPackPassesAtAnyChunkSizeWithinTheLimits() throws Exception {
         byte[] pack = packOfSimilarFiles();
         for (int chunk : new int[] {1, 7, 4096, pack.length}) {
             assertThat(through(pack, chunk, NONE)).isEqualTo(pack);
@@ -69,7 +69,7 @@ class PackScanTest {
     }
 
     @Test
-    void packWithAFalseHeaderIsRefusedBeforeAllocation() throws Exception {
+    void packWithAFalseHeaderIsRejectedBeforeAllocation() throws Exception {
         PackLimits limits = PackLimits.ofThisProcess();
 
         assertThatThrownBy(() -> through(pack(0x7fff_ffff), 8192, limits)).isInstanceOf(LimitExceededException.class);
@@ -80,8 +80,8 @@ class PackScanTest {
     }
 
     @Test
-    void aSmallDifferenceWithAHugeResultIsRefused() throws Exception {
-        byte[] pack = packWithADifference(4, 0x80, 0x80, 0x80, 0x80, 8, 1, 'x');
+    void smallDeltaWithAHugeResultIsRejected() throws Exception {
+        byte[] pack = packWithDelta(4, 0x80, 0x80, 0x80, 0x80, 8, 1, 'x');
 
         assertThatThrownBy(() -> through(pack, 8192, PackLimits.ofThisProcess()))
                 .isInstanceOf(LimitExceededException.class)
@@ -89,7 +89,7 @@ class PackScanTest {
     }
 
     @Test
-    void aHugeResultBehindAPaddedSizeIsRefused() throws Exception {
+    void hugeResultBehindAPaddedSizeIsRejected() throws Exception {
         int[] delta = new int[27];
         Arrays.fill(delta, 0, 19, 0x80);
         delta[0] = 0x84;
@@ -97,14 +97,14 @@ class PackScanTest {
         delta[24] = 7;
         delta[25] = 1;
         delta[26] = 'x';
-        byte[] pack = packWithADifference(delta);
+        byte[] pack = packWithDelta(delta);
 
         assertThatThrownBy(() -> through(pack, 8192, PackLimits.ofThisProcess()))
                 .hasMessageContaining("invalid size");
     }
 
-    /** A pack with the file "base", and another one that is stored as a difference to it. */
-    private static byte[] packWithADifference(int... delta) throws IOException {
+    /** Builds a pack with the file "base" and a delta against it. */
+    private static byte[] packWithDelta(int... delta) throws IOException {
         ByteArrayOutputStream pack = new ByteArrayOutputStream();
         pack.write(pack(2));
         pack.write(0x30 | 4);
@@ -123,7 +123,7 @@ class PackScanTest {
     }
 
     @Test
-    void bytesThatAreNoPackAreLeftToTheirReader() throws Exception {
+    void nonPackBytesAreLeftToTheParser() throws Exception {
         byte[] text = "<html>welcome, with more than a header</html>".getBytes(StandardCharsets.UTF_8);
 
         assertThat(through(text, 5, PackLimits.ofThisProcess())).isEqualTo(text);

@@ -13,8 +13,9 @@ import org.eclipse.jgit.lib.ObjectIdRef;
 import org.eclipse.jgit.lib.Ref;
 
 /**
- * The name of a reference, and the refs of a server, each in its line. A name is accepted or refused as documented; what is
- * followed is one of the refs, and the same ref is no step back from itself.
+ * Fuzzes references. The input is a reference name followed by a server's refs, one per line. The name must be accepted
+ * or rejected as documented, the followed ref must be in the list, and staying on a ref must not count as going
+ * backwards.
  */
 public final class ReferenceFuzz {
     private static final ObjectId COMMIT = ObjectId.fromString("1234567890123456789012345678901234567890");

@@ -12,7 +12,7 @@ class ReferenceTest {
     private static final String COMMIT = "1234567890abcdef123456789012345678901234";
 
     @Test
-    void eachKindHasAnOriginOfItsOwn() {
+    void eachKindHasADistinctOrigin() {
         assertThat(Stream.of(new Branch("1.0.0"), new Tag("1.0.0"), new VersionRange("1.0.0"), new FixedCommit(COMMIT))
                         .map(Reference::origin))
                 .containsExactly("ref=1.0.0", "tag=1.0.0", "semver=1.0.0", "commit=" + COMMIT);
@@ -25,7 +25,7 @@ class ReferenceTest {
     }
 
     @Test
-    void abbreviatedCommitIsRefusedWithWhatToDo() {
+    void abbreviatedCommitIsRejectedWithAdvice() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new FixedCommit("1234abc"))
                 .withMessageContaining("has 7 characters: write all 40")
@@ -33,7 +33,7 @@ class ReferenceTest {
     }
 
     @Test
-    void commitOfAnotherObjectFormatIsNamedAsSuch() {
+    void sha256CommitIdIsReportedAsUnsupported() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new FixedCommit("a".repeat(64)))
                 .withMessageContaining("SHA-256");
@@ -41,7 +41,7 @@ class ReferenceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"HEAD", "main", "", "1234567890abcdef12345678901234567890123g", "v1.0.0"})
-    void nameIsNoCommit(String name) {
+    void nameIsRejectedAsACommitId(String name) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new FixedCommit(name))
                 .withMessageContaining("expected the 40 hexadecimal characters");
@@ -49,7 +49,7 @@ class ReferenceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "refs/tags/v1", "a b", "v1^{}", "v*"})
-    void invalidTagNameIsRefused(String name) {
+    void invalidTagNameIsRejected(String name) {
         assertThatIllegalArgumentException().isThrownBy(() -> new Tag(name)).withMessageContaining("invalid tag name");
     }
 }

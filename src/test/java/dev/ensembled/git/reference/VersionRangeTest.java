@@ -34,7 +34,7 @@ class VersionRangeTest {
         ">=1.0.0-0,          1.0.0 1.1.0-rc.1 1.1.0-rc.2,   1.1.0-rc.2",
         ">=1.0.0-0,          1.1.0-rc.2 1.1.0,              1.1.0",
         "^1.0.0-0,           1.0.0 2.0.0-rc.1,              1.0.0",
-        // The rule holds for each alternative
+        // The rule applies to each alternative separately
         "1.x || >=2.0.0-0,   1.4.0 1.5.0-rc.1,              1.4.0",
         "1.x || >=2.0.0-0,   1.4.0 2.1.0-rc.1,              2.1.0-rc.1",
         ">=2.0.0-0 || 1.x,   1.4.0 1.5.0-rc.1,              1.4.0",
@@ -49,7 +49,7 @@ class VersionRangeTest {
     }
 
     @Test
-    void branchesAreNoVersions() {
+    void branchesAreNotVersions() {
         Ref branch = new ObjectIdRef.PeeledNonTag(Ref.Storage.LOOSE, "refs/heads/1.2.3", COMMIT);
 
         assertThat(new VersionRange("*").find(List.of(branch))).isEmpty();
@@ -74,7 +74,7 @@ class VersionRangeTest {
                 "*-0",
                 ">=>1.0.0"
             })
-    void rangeThatIsNotUnderstoodAsAWholeIsRefused(String range) {
+    void partlyInvalidRangeIsRejected(String range) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new VersionRange(range))
                 .withMessageContaining("\"" + range + "\"")
@@ -82,7 +82,7 @@ class VersionRangeTest {
     }
 
     @Test
-    void missingVersionNamesTheHighestOnes() {
+    void missingVersionErrorListsTheHighestVersions() {
         NotFound missing = new VersionRange(">=3.0.0").notFound(List.of("refs/tags/v1.2.0", "refs/tags/v1.10.0"));
 
         assertThat(missing.what()).isEqualTo("No tag with a version in the range \">=3.0.0\" found");

@@ -53,7 +53,7 @@ class GitSettingsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "refs/heads/main", "a b", "x..y", "-\u0007"})
-    void invalidBranchNameIsRefused(String branch) {
+    void invalidBranchNameIsRejected(String branch) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> settings("https://host/c.git", branch, "", GitSettings.Files.none()))
                 .withMessageContaining("branch");
@@ -69,14 +69,14 @@ class GitSettingsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/prod", "a//b", "../x", "a/./b", "a/../b"})
-    void pathThatLeavesTheRepositoryIsRefused(String path) {
+    void pathThatLeavesTheRepositoryIsRejected(String path) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> settings("https://host/c.git", "main", path, GitSettings.Files.none()))
                 .withMessageContaining("relative to the root of the repository");
     }
 
     @Test
-    void intervalBelowASecondIsRefused() {
+    void intervalBelowASecondIsRejected() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new GitSettings(
                         RemoteUrl.of("https://host/c.git"),

@@ -29,7 +29,7 @@ class RemoteUrlTest {
     }
 
     @Test
-    void theUserOfSshIsUsedAndGitIsTheDefault() {
+    void sshUserIsUsedAndDefaultsToGit() {
         assertThat(RemoteUrl.of("ssh://bot@host/c.git").forTransport().getUser())
                 .isEqualTo("bot");
         assertThat(RemoteUrl.of("ssh://host/c.git").forTransport().getUser()).isEqualTo("git");
@@ -94,7 +94,7 @@ class RemoteUrlTest {
                 "https://host:99999/s33d",
                 "s33d",
             })
-    void urlThatMayCarryASecretIsRefusedWithoutBeingRepeated(String url) {
+    void urlThatMayContainASecretIsRejectedWithoutQuotingIt(String url) {
         IllegalArgumentException refusal =
                 catchThrowableOfType(IllegalArgumentException.class, () -> RemoteUrl.of(url));
 
@@ -109,7 +109,7 @@ class RemoteUrlTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"", " ", "config", "/srv/config.git", "git://host/c.git", "https:///c.git", "https://h_:/c"})
-    void invalidUrlIsRefusedWithAnExample(String url) {
+    void invalidUrlIsRejectedWithAnExample(String url) {
         assertThat(catchThrowableOfType(IllegalArgumentException.class, () -> RemoteUrl.of(url)))
                 .hasMessageContaining("for example \"https://host/team/repository.git\"");
     }
@@ -125,13 +125,13 @@ class RemoteUrlTest {
         "ssh://me:pw@host/c.git,                 the file \"ssh-privatekey\"",
         "file://host/c.git,                      three slashes",
     })
-    void refusalNamesTheSettingToUse(String url, String words) {
+    void rejectionNamesTheSettingToUse(String url, String words) {
         assertThat(catchThrowableOfType(IllegalArgumentException.class, () -> RemoteUrl.of(url)))
                 .hasMessageContaining(words);
     }
 
     @Test
-    void shortFormOfSshIsRefusedWithTheUrlForm() {
+    void scpLikeUrlIsRejectedWithTheCorrectForm() {
         assertThat(catchThrowableOfType(
                         IllegalArgumentException.class, () -> RemoteUrl.of("git@github.com:team/config.git")))
                 .hasMessageContaining("ssh://git@github.com/team/config.git");
@@ -151,7 +151,7 @@ class RemoteUrlTest {
         "https://host/c.git,      https://host.evil/c.git,    false",
         "https://host/c.git,      unknown:///,                false",
     })
-    void aServerIsTheSameBySchemeHostAndPort(String configured, String other, boolean same) {
+    void sameOriginComparesSchemeHostAndPort(String configured, String other, boolean same) {
         assertThat(RemoteUrl.of(configured).sameOrigin(URI.create(other))).isEqualTo(same);
     }
 }

@@ -30,7 +30,7 @@ final class Fixtures {
         return new KeyFile("/keys/" + name, read(keyDirectory().resolve(name)));
     }
 
-    /** A key of {@code keys} as it was before its revocation. */
+    /** Returns a key from {@code keys} as it was before its revocation. */
     static KeyFile beforeRevocation(String name) {
         return new KeyFile("/keys/" + name + "-old.asc", read(DIRECTORY.resolve(name + "-before-revocation.asc")));
     }

@@ -34,14 +34,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Keys that are put together by hand, because no tool makes them or because they need hardware. */
+/** Tests keys that are assembled by hand, because no tool creates them or they need hardware. */
 class ForgedKeysTest {
     private static final byte[] MAGIC = "SSHSIG".getBytes(StandardCharsets.US_ASCII);
     private static final String SECURITY_KEY = "sk-ecdsa-sha2-nistp256@openssh.com";
 
-    /** Mallory's key claims Alice's signing subkey as its own; what Alice signs must not count as Mallory's. */
+    /** Mallory's key claims Alice's signing subkey as its own. Alice's signatures must not count as Mallory's. */
     @Test
-    void aSubkeyThatDoesNotConfirmItsPrimaryKeyIsNotItsSubkey() throws Exception {
+    void subkeyWithoutBackSignatureIsRejected() throws Exception {
         OpenPgpTestKey alice = OpenPgpTestKey.generate("Alice <alice@example.org>");
         OpenPgpTestKey mallory = OpenPgpTestKey.generate("Mallory <mallory@example.org>");
         byte[] commit = commit(alice.signer().apply(payload()));
@@ -94,10 +94,10 @@ class ForgedKeysTest {
         return all;
     }
 
-    /** As a security key signs: the flags say whether a person touched it. */
+    /** A security key's signature has flags that say whether the user touched the key. */
     @ParameterizedTest(name = "flags {0}")
     @CsvSource({"1, true", "5, true", "0, false"})
-    void aSecurityKeyMustHaveBeenTouched(byte flags, boolean accepted) throws Exception {
+    void securityKeyMustHaveBeenTouched(byte flags, boolean accepted) throws Exception {
         KeyPair pair = KeyUtils.generateKeyPair("ecdsa-sha2-nistp256", 256);
         byte[] blob = securityKey((ECPublicKey) pair.getPublic());
         byte[] commit = commit(touched(pair, blob, payload(), flags));

@@ -17,7 +17,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Verdicts about what real gpg and ssh-keygen signed. "Git" is the exit code of git verify-commit and verify-tag, 2.39. */
+/**
+ * Tests objects signed by real gpg and ssh-keygen. The "Git" column is the exit code of git 2.39's verify-commit or
+ * verify-tag.
+ */
 class SignatureCheckTest {
     private static final String VERDICTS =
             """
@@ -72,7 +75,7 @@ class SignatureCheckTest {
 
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource(textBlock = VERDICTS, delimiter = '|', quoteCharacter = '\0')
-    void eachObjectGetsItsVerdictByName(String object, String verdict, String detail, String git) {
+    void eachFixtureGetsTheExpectedVerdict(String object, String verdict, String detail, String git) {
         Verdict found = check(object, Fixtures.object(object), Fixtures.keys(), Fixtures.NOW);
 
         if (found instanceof Verified verified) {
@@ -94,7 +97,7 @@ class SignatureCheckTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"revoked", "subkey of carol"})
-    void aKeyThatIsRevokedLaterIsRefusedAsSoonAsTheRevocationIsMounted(String which) {
+    void keyThatIsRevokedLaterIsRejectedAsSoonAsTheRevocationIsMounted(String which) {
         String name = which.equals("revoked") ? "revoked" : "carol";
         byte[] commit = Fixtures.object(which.equals("revoked") ? "openpgp-revoked" : "openpgp-revoked-subkey");
         KeyFile before = Fixtures.beforeRevocation(name);
@@ -103,14 +106,14 @@ class SignatureCheckTest {
         assertThat(SignatureCheck.ofCommit(commit, Fixtures.keys(before), Fixtures.NOW))
                 .isInstanceOf(Verified.class);
         assertRefused(commit, Fixtures.keys(after), Fixtures.NOW, Reason.REVOKED_KEY);
-        // Both are mounted, in any order: the revocation counts.
+        // If both are mounted, the revocation wins in either order.
         assertRefused(commit, Fixtures.keys(before, after), Fixtures.NOW, Reason.REVOKED_KEY);
         assertRefused(commit, Fixtures.keys(after, before), Fixtures.NOW, Reason.REVOKED_KEY);
         assertRefused(commit, Fixtures.keys(Fixtures.key("alice.asc")), Fixtures.NOW, Reason.UNKNOWN_KEY);
     }
 
     @Test
-    void theTimeOfTheCheckDecidesAboutExpiry() {
+    void expiryIsCheckedAgainstTheCurrentTime() {
         Instant before = Instant.parse("2026-02-15T00:00:00Z");
         for (String object :
                 new String[] {"openpgp-expired", "openpgp-expired-subkey", "ssh-expired", "ssh-certexpired"}) {
@@ -127,10 +130,10 @@ class SignatureCheckTest {
                 Reason.NOT_YET_VALID);
     }
 
-    /** Whoever changes a commit changes its id, but the signature must not follow. */
+    /** A signature must not carry over to a modified object. */
     @ParameterizedTest
     @ValueSource(strings = {"openpgp-good", "ssh-good", "ssh-certified", "tag-openpgp", "tag-ssh"})
-    void noChangeOfTheSignedContentIsVerifiedAndNoInputThrows(String name) {
+    void modifiedContentIsNeverVerifiedAndNeverThrows(String name) {
         byte[] object = Fixtures.object(name);
         String text = new String(object, StandardCharsets.ISO_8859_1);
         int begin = text.indexOf(name.startsWith("tag") ? "-----BEGIN" : "gpgsig");
@@ -153,7 +156,7 @@ class SignatureCheckTest {
     }
 
     @Test
-    void randomBytesAreRefused() {
+    void randomBytesAreRejected() {
         Random random = new Random(1);
         byte[] good = Fixtures.object("openpgp-good");
         TrustedKeys keys = Fixtures.keys();

@@ -9,8 +9,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Commit and tag objects. Every object gets a verdict, and none is verified of which the signed part differs from that of an
- * object that was really signed.
+ * Fuzzes commit and tag objects. Every object must get a verdict, and only payloads that were really signed may be
+ * verified.
  */
 public final class SignatureFuzz {
     private static final TrustedKeys KEYS = Fixtures.keys();
@@ -41,7 +41,7 @@ public final class SignatureFuzz {
         try {
             SignedObject signed = isTag(object) ? SignedObject.ofTag(object) : SignedObject.ofCommit(object);
             return new String(signed.payload(), StandardCharsets.ISO_8859_1);
-        } catch (RefusedException e) {
+        } catch (SignatureRejectedException e) {
             return "";
         }
     }

@@ -17,14 +17,14 @@ import org.eclipse.jgit.lib.ObjectId;
 import org.eclipse.jgit.lib.ObjectInserter;
 import org.junit.jupiter.api.Test;
 
-/** Tags in an object store: a tag that is well signed must also be the tag that is followed. */
+/** Checks that a validly signed tag must also be the tag that is being followed. */
 class SignatureGateTest {
     private static final ObjectId COMMIT = ObjectId.fromString("1".repeat(40));
 
     private final InMemoryRepository repository = new InMemoryRepository(new DfsRepositoryDescription("tags"));
 
     @Test
-    void aSignedTagIsAdmittedUnderItsOwnNameAndForItsOwnCommit() throws Exception {
+    void signedTagIsAdmittedUnderItsOwnNameAndForItsOwnCommit() throws Exception {
         for (String object : new String[] {"tag-openpgp", "tag-ssh"}) {
             ObjectId tag = insert(object);
 
@@ -32,14 +32,14 @@ class SignatureGateTest {
             assertThatThrownBy(() -> gate().admitTag(tag, "v2", COMMIT))
                     .isInstanceOf(ExplainedException.class)
                     .hasMessageContaining("Tag \"v2\"")
-                    .hasMessageContaining("has a bad signature (the signed tag has another name");
+                    .hasMessageContaining("has a bad signature (the signed tag has a different name");
             assertThatThrownBy(() -> gate().admitTag(tag, "v1", ObjectId.fromString("2".repeat(40))))
-                    .hasMessageContaining("another name or is of another object");
+                    .hasMessageContaining("a different name or points to a different object");
         }
     }
 
     @Test
-    void aTagWithoutASignatureIsRefusedAsUnsigned() throws Exception {
+    void tagWithoutASignatureIsRejectedAsUnsigned() throws Exception {
         ObjectId tag = insert("tag-unsigned");
 
         assertThatThrownBy(() -> gate().admitTag(tag, "v1", COMMIT))

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Mounted files with keys, as people get them wrong. */
+/** Tests the mounted key directory, including common mistakes. */
 class SignerDirectoryTest {
     private static final String KEY =
             "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8g";
@@ -21,7 +21,7 @@ class SignerDirectoryTest {
     Path directory;
 
     @Test
-    void aMissingOrEmptyDirectorySaysWhatToMount() throws IOException {
+    void missingOrEmptyDirectorySaysWhatToMount() throws IOException {
         assertThat(failure(directory.resolve("absent"))).hasMessageContaining("does not exist");
         Files.writeString(directory.resolve("README"), "keys go here");
 
@@ -32,7 +32,7 @@ class SignerDirectoryTest {
     }
 
     @Test
-    void aMountedSecretIsReadAsOneVersion() throws Exception {
+    void mountedSecretIsReadAsOneVersion() throws Exception {
         Path version = Files.createDirectory(directory.resolve("..2026_11_01"));
         Files.createSymbolicLink(directory.resolve("..data"), version.getFileName());
         Files.writeString(version.resolve("allowed_signers"), "alice@example.org " + KEY);
@@ -62,7 +62,7 @@ class SignerDirectoryTest {
                     revoked_keys    | SSHKRL with a binary list                          | binary key revocation list (KRL)
                     alice.asc       | KEY                                                | cannot be read as OpenPGP public keys
                     """)
-    void anInvalidFileIsRefusedByNameAndLine(String name, String content, String problem) throws IOException {
+    void invalidFileIsRejectedByNameAndLine(String name, String content, String problem) throws IOException {
         Files.writeString(directory.resolve("allowed_signers"), "grace@example.org " + KEY);
         Files.writeString(directory.resolve(name), content.replace("KEY", KEY));
 
@@ -70,7 +70,7 @@ class SignerDirectoryTest {
     }
 
     @Test
-    void aPrivateKeyIsRefusedAndNotShown() throws Exception {
+    void privateKeyIsRejectedAndNotShown() throws Exception {
         String secret = OpenPgpTestKey.generate("Alice <alice@example.org>").privateKey();
         Files.writeString(directory.resolve("alice.asc"), secret);
 

@@ -1,12 +1,12 @@
 package dev.ensembled.git.signature;
 
-/** Ends a check; {@link SignatureCheck} turns it into a verdict. */
-final class RefusedException extends Exception {
+/** Aborts a signature check. {@link SignatureCheck} turns it into a verdict. */
+final class SignatureRejectedException extends Exception {
     private static final long serialVersionUID = 1;
 
     private final Reason reason;
 
-    RefusedException(Reason reason, String detail) {
+    SignatureRejectedException(Reason reason, String detail) {
         super(detail);
         this.reason = reason;
     }
