@@ -25,23 +25,23 @@ import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
 /**
- * Reports to the forge of one source, on a thread of its own:
+ * Reports to the Git provider of one source, in its own thread. Each iteration does the following:
  *
  * <ol>
- *   <li>put the status of the followed commit into the queue, if it has changed;
- *   <li>send one write of the queue: GitHub asks for a second between two of them;
- *   <li>plan the pull requests that are due, at each interval, after a hint, and when the branch has moved, unless the queue is
- *       behind;
- *   <li>after a failure wait, longer with each failure in a row, and as long as the forge asks for.
+ *   <li>queue the status of the current commit, if it has changed;
+ *   <li>send one queued write, since GitHub asks for a second between writes;
+ *   <li>plan the pull requests that are due: at each interval, after a hint, and when the branch has moved, unless the
+ *       queue has a backlog;
+ *   <li>after a failure, back off exponentially, and for at least as long as the provider asks.
  * </ol>
  *
- * <p>It reads the state of the daemon and changes nothing of it, so that a forge that fails, hangs or lies delays only its own
+ * <p>The reporter only reads the daemon's state, so a provider that fails, hangs or misbehaves delays only its own
  * comments and statuses. Public methods are thread-safe.
  */
 public final class ForgeReporter implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(ForgeReporter.class);
     private static final Duration TICK = Duration.ofSeconds(1);
-    /** The minimum time between two lists of pull requests, however many hints arrive. */
+    /** The minimum time between two listings of pull requests, however many hints arrive. */
     private static final Duration MINIMUM_GAP = Duration.ofSeconds(5);
 
     private static final ExponentialBackoff BACKOFF =
@@ -66,7 +66,7 @@ public final class ForgeReporter implements AutoCloseable {
     private int failures;
 
     /**
-     * What is reported about.
+     * The daemon state that is reported.
      *
      * @param git the state of the source
      * @param results the latest result of each ensemble
@@ -74,18 +74,18 @@ public final class ForgeReporter implements AutoCloseable {
     public record View(Supplier<GitState> git, Supplier<? extends Map<EnsembleId, ReconcileResult>> results) {}
 
     /**
-     * A failure that is tried again.
+     * A failure that is being retried.
      *
-     * @param since when the first of the failures in a row was seen
+     * @param since when the first of the consecutive failures occurred
      */
     public record Failure(String what, String toDo, Instant since) {}
 
     /**
-     * Creates a reporter that does nothing until it is started. Pull requests are planned if the source follows a branch,
-     * into which they can be merged.
+     * Creates a reporter that does nothing until it is started. Pull requests are planned only if the source follows a
+     * branch.
      *
      * @param origin the identity of the source
-     * @param planner plans for this source, among others
+     * @param planner the planner, which is shared with other sources
      */
     public ForgeReporter(
             ForgeSettings settings, GitSettings git, Origin origin, Planner planner, View view, Clock clock) {
@@ -113,22 +113,22 @@ public final class ForgeReporter implements AutoCloseable {
         return "<!-- ensembled: plan of " + (owner + "/" + context).replaceAll("[^\\w./-]|--", "_") + " -->";
     }
 
-    /** Starts to report; must be called once. */
+    /** Starts reporting; must be called once. */
     public void start() {
         thread.start();
     }
 
-    /** A hint that a pull request was opened or has changed. */
+    /** Signals that a pull request was opened or changed. */
     public void pullRequestsChanged() {
         hinted = true;
     }
 
-    /** Why the last request failed; empty if it did not. */
+    /** Returns why the last request failed; empty if it succeeded. */
     public Optional<Failure> failure() {
         return failure;
     }
 
-    /** How many comments and statuses wait to be written. */
+    /** Returns the number of queued comments and statuses. */
     public int waiting() {
         return waiting;
     }
@@ -143,7 +143,7 @@ public final class ForgeReporter implements AutoCloseable {
                 return;
             } catch (RuntimeException | Error e) {
                 LogEntry.of("reporting to the forge failed").log(LOG, Logger.Level.WARN, e);
-                failed(String.valueOf(e), "Report this as a bug.", Optional.empty());
+                recordFailure(String.valueOf(e), "Report this as a bug.", Optional.empty());
             }
         }
     }
@@ -157,18 +157,19 @@ public final class ForgeReporter implements AutoCloseable {
         }
         try {
             boolean requested = queue.isDue();
-            // First, since plans take a while
-            Optional<ForgeFailedException> refusal = queue.send(forge);
+            // Send first, because planning takes a while.
+            Optional<ForgeFailedException> rejection = queue.send(forge);
             if (git.commit().isPresent() && plansAreDue(git.commit().get().id(), now)) {
                 plan(git.commit().get().id(), now);
                 requested = true;
             }
             if (requested) {
                 failures = 0;
-                failure = refusal.or(queue::refusal).map(refused -> failure(refused.getMessage(), refused.toDo()));
+                failure =
+                        rejection.or(queue::rejection).map(rejected -> failure(rejected.getMessage(), rejected.toDo()));
             }
         } catch (ForgeFailedException e) {
-            failed(e.getMessage(), e.toDo(), e.retryAfter());
+            recordFailure(e.getMessage(), e.toDo(), e.retryAfter());
         } catch (RetryLaterException e) {
             LogEntry.of("plans of pull requests are postponed")
                     .with(LogKey.REASON, e.getMessage())
@@ -194,16 +195,16 @@ public final class ForgeReporter implements AutoCloseable {
         }
     }
 
-    private void failed(String what, String toDo, Optional<Duration> retryAfter) {
+    private void recordFailure(String what, String toDo, Optional<Duration> retryAfter) {
         failures++;
         Duration backoff = BACKOFF.after(failures);
         Duration wait = retryAfter.filter(asked -> asked.compareTo(backoff) > 0).orElse(backoff);
         requestsNotBefore = clock.instant().plus(wait);
-        boolean known = failure.filter(last -> last.what().equals(what)).isPresent();
+        boolean repeated = failure.filter(last -> last.what().equals(what)).isPresent();
         LogEntry.of("forge request failed")
                 .with(LogKey.WHAT, what)
                 .with(LogKey.TODO, toDo)
-                .log(LOG, known ? Logger.Level.DEBUG : Logger.Level.WARN, null);
+                .log(LOG, repeated ? Logger.Level.DEBUG : Logger.Level.WARN, null);
         failure = Optional.of(failure(what, toDo));
     }
 
@@ -211,7 +212,7 @@ public final class ForgeReporter implements AutoCloseable {
         return new Failure(what, toDo, failure.map(Failure::since).orElseGet(clock::instant));
     }
 
-    /** Ends the thread; a request in progress is abandoned. */
+    /** Stops the thread, abandoning any request in progress. */
     @Override
     public void close() {
         closed = true;

@@ -14,7 +14,7 @@ import dev.ensembled.forge.settings.ForgeSettings;
 import java.time.Clock;
 import java.util.Optional;
 
-/** The adapter for each kind of forge. Whether GitHub is used as an App is decided at the start, by its files. */
+/** Creates the adapter for a Git provider. GitHub is accessed as an App if the App's files exist at startup. */
 final class Forges {
     private Forges() {}
 

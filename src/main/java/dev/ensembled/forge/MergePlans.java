@@ -15,8 +15,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Plans what the branch would be after a merge, as the command {@code plan} does, and keeps what the changed files are about. The
- * files of the branch are read once for all merges. A result is empty if no file changes that the source reads.
+ * Plans the result of a merge, as the {@code plan} command does, and keeps only the parts that concern the changed
+ * files. The branch's files are read once for all merges. A result is empty if the merge changes no file that the
+ * source reads.
  */
 final class MergePlans {
     private final Source source;
@@ -26,9 +27,9 @@ final class MergePlans {
     private CommitFiles files;
 
     /**
-     * Creates the plans for one commit of the branch.
+     * Creates the planner for one commit of the branch.
      *
-     * @param branch the full id of the commit
+     * @param branch the full commit id
      */
     MergePlans(Source source, Planner planner, SingleCommits commits, String branch) {
         this.source = source;
@@ -37,7 +38,7 @@ final class MergePlans {
         this.branch = branch;
     }
 
-    /** The merge of a pull request with these changes. */
+    /** Plans the merge of a pull request with the given changes. */
     Optional<CommitPlan> of(String head, List<ChangedFile> changes) throws ExplainedException, InterruptedException {
         List<ChangedFile> read = changes.stream()
                 .filter(file -> isRead(file.path())
@@ -48,7 +49,7 @@ final class MergePlans {
                 : plan(MergedFiles.of(files(), commits.read(head).files(), read));
     }
 
-    /** A commit that the branch will point to. */
+    /** Plans a commit that is already merged, such as a merge group's head. */
     Optional<CommitPlan> of(String commit) throws ExplainedException, InterruptedException {
         return plan(MergedFiles.between(files(), commits.read(commit).files()));
     }

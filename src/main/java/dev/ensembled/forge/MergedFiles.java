@@ -15,11 +15,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The files that the branch would have after a pull request is merged: its own, except for the files that the pull request
- * changes. The head of the pull request alone would not do, since it lacks what was merged after it branched off. Pure.
+ * The files of the branch after a pull request is merged: the branch's files with the pull request's changes applied.
+ * The pull request's head alone is not enough, because it lacks whatever was merged after it branched off.
  *
  * @param files all files, ordered by path
- * @param changed the paths that the pull request changes and that are read, before or after
+ * @param changed the changed paths that the source reads, before or after the merge
  */
 record MergedFiles(List<SourceFile> files, Set<String> changed) {
 
@@ -45,7 +45,7 @@ record MergedFiles(List<SourceFile> files, Set<String> changed) {
         return new MergedFiles(List.copyOf(merged.values()), Set.copyOf(changed));
     }
 
-    /** The files of a commit that was made from the branch by a merge. */
+    /** Compares the branch with an existing merge commit. */
     static MergedFiles between(Collection<SourceFile> branch, Collection<SourceFile> merged) {
         Set<SourceFile> before = Set.copyOf(branch);
         Set<SourceFile> after = Set.copyOf(merged);
@@ -58,8 +58,8 @@ record MergedFiles(List<SourceFile> files, Set<String> changed) {
     }
 
     /**
-     * The paths whose ensembles the merge may change: those that change, and those that become a patch or cease to be one. A
-     * kustomization that is only context has no other effect.
+     * Returns the paths whose ensembles the merge may affect: changed files, and files that start or stop being a
+     * patch. A kustomization that is read only as context has no other effect.
      */
     Set<String> affected(Collection<SourceFile> branch) {
         Set<String> before = Patches.in(branch).keySet();

@@ -7,11 +7,11 @@ import dev.ensembled.reconciler.commitplan.EnsemblePlan;
 import dev.ensembled.reconciler.commitplan.PlanMarkdown;
 import dev.ensembled.reconciler.commitplan.PlanSummary;
 
-/** How the plan of a pull request is shown on the forge. Pure. */
+/** Formats the plan of a pull request as a commit status and a comment. */
 final class PlanReport {
     private PlanReport() {}
 
-    /** The status of the head: a failure names the first violation or refusal. */
+    /** Returns the status for the head commit. A failure names the first validation error or rejection. */
     static CommitStatus status(String context, CommitPlan plan) {
         return switch (plan.result()) {
             case NO_CHANGES -> new CommitStatus(context, State.SUCCESS, "No ensemble changes");
@@ -36,8 +36,8 @@ final class PlanReport {
     }
 
     /**
-     * The comment, which begins with the marker. It does not name the commit of the branch: a push to the branch would rewrite the
-     * comments of all pull requests, whose plans are mostly the same after it.
+     * Returns the comment, which begins with the marker. It omits the branch's commit id: otherwise each push to the
+     * branch would rewrite the comments on all pull requests, although most plans stay the same.
      */
     static String comment(String marker, CommitPlan plan, String head, String branch) {
         return marker + "\n" + PlanMarkdown.of(plan) + "\n<sub>Plan of " + abbreviated(head) + " merged into "
@@ -48,7 +48,7 @@ final class PlanReport {
         return "<code>" + name.replace("&", "&amp;").replace("<", "&lt;").replace("`", "&#96;") + "</code>";
     }
 
-    /** The beginning of the id of a commit, as Git and forges show it. */
+    /** Abbreviates a commit id for display. */
     static String abbreviated(String commit) {
         return commit.substring(0, 10);
     }

@@ -12,14 +12,15 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Whose plan is due: what has moved since its last plan, or failed and is tried again. The longest waiting comes first, so that one
- * that moves all the time does not keep the others from their turn. Not thread-safe.
+ * Tracks which proposals need a plan: those that changed since their last plan, and failed ones that are due for a
+ * retry. The longest waiting goes first, so a proposal that changes constantly cannot starve the others. Not
+ * thread-safe.
  */
 final class PlanTurns {
-    /** After these failures, the failure is reported, and the next attempt is later. */
-    private static final int ATTEMPTS = 3;
+    /** After this many failures, the failure is reported and retries slow down. */
+    private static final int FAST_ATTEMPTS = 3;
 
-    private static final Duration LATER = Duration.ofMinutes(10);
+    private static final Duration SLOW_RETRY_DELAY = Duration.ofMinutes(10);
     private static final Turn NONE = new Turn("", Optional.empty(), 0, 0, Instant.MIN);
 
     private final Clock clock;
@@ -31,15 +32,15 @@ final class PlanTurns {
     }
 
     /**
-     * What the branch may become.
+     * A pull request or merge group.
      *
-     * @param name tells it from others, also when its head moves
+     * @param name identifies the proposal, even when its head moves
      * @param head the full id of its last commit
-     * @param pullRequest empty for a group of them in a merge queue
+     * @param pullRequest empty for a merge group
      */
     record Proposal(String name, String head, Optional<PullRequest> pullRequest) {
-        static Proposal of(PullRequest one) {
-            return new Proposal("pull request " + one.number(), one.head(), Optional.of(one));
+        static Proposal of(PullRequest pullRequest) {
+            return new Proposal("pull request " + pullRequest.number(), pullRequest.head(), Optional.of(pullRequest));
         }
 
         static Proposal ofMergeGroup(String head) {
@@ -50,30 +51,30 @@ final class PlanTurns {
     /**
      * The last attempt to plan a proposal.
      *
-     * @param base the commit of the branch; empty if the result is the same for any
-     * @param order grows with each plan
-     * @param failures of attempts with the same commits
-     * @param next when to try again with the same commits; {@link Instant#MAX} if that would give the same result
+     * @param base the commit of the branch; empty if the result does not depend on it
+     * @param order a sequence number that increases with each attempt
+     * @param failures the number of failed attempts with the same commits
+     * @param next when to retry with the same commits; {@link Instant#MAX} if a retry would give the same result
      */
     private record Turn(String head, Optional<String> base, long order, int failures, Instant next) {
-        boolean isOf(Proposal proposal, String branch) {
+        boolean matches(Proposal proposal, String branch) {
             return head.equals(proposal.head())
                     && base.filter(commit -> !commit.equals(branch)).isEmpty();
         }
     }
 
-    /** Returns those that are due, in their order, and forgets all that do not exist any more. */
+    /** Returns the due proposals in order, and forgets those that no longer exist. */
     List<Proposal> due(List<Proposal> existing, String branch) {
         turns.keySet().retainAll(existing.stream().map(Proposal::name).collect(Collectors.toSet()));
         return existing.stream()
-                .filter(each -> !last(each).isOf(each, branch)
-                        || !clock.instant().isBefore(last(each).next()))
-                .sorted(Comparator.comparingLong(each -> last(each).order()))
+                .filter(proposal -> !last(proposal).matches(proposal, branch)
+                        || !clock.instant().isBefore(last(proposal).next()))
+                .sorted(Comparator.comparingLong(proposal -> last(proposal).order()))
                 .toList();
     }
 
     /**
-     * There is a result, which will be the same until the head or the branch moves.
+     * Records a result, which stays valid until the head or the branch moves.
      *
      * @param branch the commit of the branch; empty if the result does not depend on it
      */
@@ -81,22 +82,26 @@ final class PlanTurns {
         put(proposal, branch, 0, Instant.MAX);
     }
 
-    /** There was no attempt, for a reason that is none of the proposal: the others come first next time. */
+    /** Requeues last a proposal that was skipped for an unrelated reason. */
     void postponed(Proposal proposal, String branch) {
         put(proposal, Optional.of(branch), failures(proposal, branch), clock.instant());
     }
 
-    /** An attempt failed, and another one may succeed. Returns whether people should know. */
+    /** Records a retryable failure, and returns whether it should be reported to the user. */
     boolean failed(Proposal proposal, String branch) {
         int failures = failures(proposal, branch) + 1;
-        boolean often = failures >= ATTEMPTS;
-        put(proposal, Optional.of(branch), failures, often ? clock.instant().plus(LATER) : clock.instant());
-        return often;
+        boolean exhausted = failures >= FAST_ATTEMPTS;
+        put(
+                proposal,
+                Optional.of(branch),
+                failures,
+                exhausted ? clock.instant().plus(SLOW_RETRY_DELAY) : clock.instant());
+        return exhausted;
     }
 
     private int failures(Proposal proposal, String branch) {
         Turn last = last(proposal);
-        return last.isOf(proposal, branch) ? last.failures() : 0;
+        return last.matches(proposal, branch) ? last.failures() : 0;
     }
 
     private Turn last(Proposal proposal) {

@@ -24,23 +24,23 @@ import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
 /**
- * Plans the open pull requests into the followed branch, and the groups of them that a merge queue has made:
+ * Plans the open pull requests that target the followed branch, and the merge groups of a merge queue:
  *
  * <ol>
- *   <li>list them, and choose those that are due ({@link PlanTurns});
- *   <li>plan what the branch would be after the merge ({@link MergePlans});
- *   <li>put the comment and the status into the queue.
+ *   <li>list them, and select those that are due ({@link PlanTurns});
+ *   <li>plan the result of each merge ({@link MergePlans});
+ *   <li>queue the comment and the status.
  * </ol>
  *
- * <p>Each of them gets a status, also if it is not planned: the status may be required for the merge. A pull request is hostile
- * input: it is read under the limits of the source, and nothing that it contains is applied. However many there are and however
- * often they move, a bounded number is planned at a time. Not thread-safe.
+ * <p>Each gets a status even if it is not planned, because the status may be required for merging. A pull request is
+ * untrusted input: it is read under the source's limits, and never applied. Only a bounded number is planned at a time,
+ * however many there are and however often they change. Not thread-safe.
  *
  * <p>Pull requests are polled, because webhooks are lost while the daemon restarts.
  */
 final class PullRequestPlans {
     private static final Logger LOG = Logger.getLogger(PullRequestPlans.class);
-    /** The number of plans at a time; each reads one commit, and may ask the servers of many ensembles. */
+    /** The number of plans per batch. Each reads one commit, and may query the servers of many ensembles. */
     static final int MAX_PLANS = 10;
 
     private final Source source;
@@ -53,9 +53,9 @@ final class PullRequestPlans {
      * The source whose pull requests are planned.
      *
      * @param name the name of the source
-     * @param directory that it reads; empty for the whole repository
-     * @param context the first part of the names of statuses
-     * @param marker the HTML comment that identifies the comments of this installation
+     * @param directory the directory that the source reads; empty for the whole repository
+     * @param context the name of the commit status
+     * @param marker the HTML comment that identifies this installation's comments
      */
     record Source(String name, String branch, String directory, boolean forks, String context, String marker) {}
 
@@ -68,10 +68,10 @@ final class PullRequestPlans {
     }
 
     /**
-     * Plans what is due.
+     * Plans the proposals that are due.
      *
-     * @param base the commit of the branch that is in force
-     * @return whether there is more to plan
+     * @param base the branch's current commit
+     * @return whether more proposals are due
      */
     boolean update(Forge forge, String base) throws ForgeFailedException, InterruptedException {
         List<Proposal> due = turns.due(proposals(forge), base);
@@ -83,8 +83,9 @@ final class PullRequestPlans {
     }
 
     /**
-     * The merge groups come first, since a queue waits for them. A commit has one status, so that a pull request that is not planned
-     * must not share it with one that is: anybody can open a second one with the same commit.
+     * Merge groups come first, because a merge queue is waiting for them. An unplanned pull request is skipped if it
+     * has the same head as a planned one: anyone can open a pull request for an existing commit, and its status would
+     * overwrite the real one.
      */
     private List<Proposal> proposals(Forge forge) throws ForgeFailedException {
         List<PullRequest> open = forge.openPullRequests(source.branch());
@@ -116,7 +117,7 @@ final class PullRequestPlans {
                             forge.changedFiles(proposal.pullRequest().get()))
                     : merges.of(proposal.head());
             report(proposal, plan.orElseGet(() -> CommitPlan.of(List.of(), List.of(), List.of())));
-            turns.done(proposal, plan.map(depends -> base));
+            turns.done(proposal, plan.map(result -> base));
         } catch (ExplainedException e) {
             failed(proposal, base, e);
         } catch (Planner.RequestTooLargeException e) {
@@ -133,7 +134,7 @@ final class PullRequestPlans {
         } catch (RetryLaterException e) {
             throw e;
         } catch (RuntimeException e) {
-            // The others must not wait because of it
+            // One broken proposal must not block the others.
             LogEntry.of("pull request not planned")
                     .with(LogKey.WHAT, proposal.name())
                     .log(LOG, Logger.Level.WARN, e);
@@ -141,14 +142,14 @@ final class PullRequestPlans {
         }
     }
 
-    private void failed(Proposal proposal, String base, Exception why) {
+    private void failed(Proposal proposal, String base, Exception cause) {
         if (turns.failed(proposal, base)) {
-            status(proposal, State.FAILURE, "not planned: " + why.getMessage());
+            status(proposal, State.FAILURE, "not planned: " + cause.getMessage());
         }
     }
 
-    private void notPlanned(Proposal proposal, String base, String why) {
-        status(proposal, State.FAILURE, "not planned: " + why);
+    private void notPlanned(Proposal proposal, String base, String cause) {
+        status(proposal, State.FAILURE, "not planned: " + cause);
         turns.done(proposal, Optional.of(base));
     }
 
@@ -161,7 +162,7 @@ final class PullRequestPlans {
                     body,
                     forge -> forge.comment(pullRequest, source.marker(), body, create)));
         });
-        // After the comment, which people read when they have seen the status
+        // Send the status after the comment, because users look for the comment once they see the status.
         status(proposal, PlanReport.status(source.context(), plan));
     }
 

@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What became of a commit, for its status on the forge: the rollouts of the ensembles whose spec it changed last. An ensemble
- * that needs a person makes it a failure; otherwise it is pending until all of them are ready. Pure.
+ * Computes a commit's status from the rollouts of the ensembles whose spec it last changed. The status is a failure if
+ * any ensemble requires action, and otherwise pending until all are ready.
  */
 final class RolloutReport {
     private static final String HEALTHY = ": all members healthy";
@@ -36,28 +36,28 @@ final class RolloutReport {
         this.results = results;
     }
 
-    /** The state of one ensemble. */
+    /** The progress of one ensemble. */
     private record Progress(State state, String text) {}
 
-    /** The commits with ensembles of which a server does not run the wanted revision yet. */
+    /** Returns the commits with an ensemble in which some server is not on the desired revision yet. */
     Set<String> rollingOut() {
         return git.ensembles().stream()
-                .filter(each -> each.source().commit() != null)
-                .filter(each -> status(each.id(), each.source())
+                .filter(ensemble -> ensemble.source().commit() != null)
+                .filter(ensemble -> status(ensemble.id(), ensemble.source())
                         .filter(RolloutReport::isOutdated)
                         .isPresent())
-                .map(each -> each.source().commit())
+                .map(ensemble -> ensemble.source().commit())
                 .collect(Collectors.toSet());
     }
 
-    /** The status of a commit, as it is now. */
+    /** Returns the current status of a commit. */
     CommitStatus of(String commit) {
         boolean current =
                 git.commit().filter(latest -> latest.id().equals(commit)).isPresent();
         boolean stored = git.storedCommit().filter(commit::equals).isPresent();
         List<Progress> ensembles = git.ensembles().stream()
-                .filter(each -> concerns(each.source(), commit, current))
-                .map(each -> progress(each.id(), each.source()))
+                .filter(ensemble -> concerns(ensemble.source(), commit, current))
+                .map(ensemble -> progress(ensemble.id(), ensemble.source()))
                 .toList();
         if (current && !git.violations().isEmpty()) {
             return status(State.FAILURE, "invalid: " + git.violations().get(0));
@@ -88,8 +88,9 @@ final class RolloutReport {
     }
 
     private static Optional<String> healthy(List<Progress> ensembles) {
-        long stopped =
-                ensembles.stream().filter(each -> each.text().endsWith(STOPPED)).count();
+        long stopped = ensembles.stream()
+                .filter(ensemble -> ensemble.text().endsWith(STOPPED))
+                .count();
         String others = stopped == ensembles.size() ? "" : ", all members of the others healthy";
         return ensembles.size() > 1
                 ? Optional.of(ensembles.size() + " ensembles"
@@ -97,16 +98,16 @@ final class RolloutReport {
                 : ensembles.stream().map(Progress::text).findFirst();
     }
 
-    /** An ensemble that is held, or whose removal waits for a confirmation, keeps the commit of its last good spec. */
+    /** An ensemble that is held, or whose removal awaits confirmation, keeps the commit of its last good spec. */
     private static boolean concerns(SourceStatus source, String commit, boolean current) {
         boolean held = current && SourceState.Held.name().equals(source.state());
-        boolean waits =
+        boolean awaitsRemoval =
                 source.removal() != null && commit.equals(source.removal().commit());
-        return commit.equals(source.commit()) || held || waits;
+        return commit.equals(source.commit()) || held || awaitsRemoval;
     }
 
     private static Optional<Progress> first(List<Progress> ensembles, State state) {
-        return ensembles.stream().filter(each -> each.state() == state).findFirst();
+        return ensembles.stream().filter(ensemble -> ensemble.state() == state).findFirst();
     }
 
     private CommitStatus status(State state, String text) {
@@ -121,38 +122,38 @@ final class RolloutReport {
         if (status.isEmpty()) {
             String failure = Optional.ofNullable(results.get(id))
                     .flatMap(ReconcileResult::failure)
-                    .map(why -> ": " + why)
+                    .map(reason -> ": " + reason)
                     .orElse("");
             return new Progress(State.PENDING, id + ": not reconciled yet" + failure);
         }
         return progress(id, status.get());
     }
 
-    /** What was reported of an ensemble; empty if nothing is known of the spec of this source yet. */
+    /** Returns an ensemble's status; empty if its current spec has not been reconciled yet. */
     private Optional<EnsembleStatus> status(EnsembleId id, SourceStatus source) {
         return Optional.ofNullable(results.get(id))
                 .flatMap(ReconcileResult::result)
                 .map(result -> result.status())
-                .filter(reported -> isOf(source, reported));
+                .filter(reported -> matches(source, reported));
     }
 
-    /** A result from before the commit is about another spec. */
-    private static boolean isOf(SourceStatus source, EnsembleStatus reported) {
+    /** A result from before the commit describes a different spec. */
+    private static boolean matches(SourceStatus source, EnsembleStatus reported) {
         return reported.source() != null
                 && Objects.equals(source.commit(), reported.source().commit());
     }
 
     private static Progress progress(EnsembleId id, EnsembleStatus status) {
         if (status.isTrue("Stalled")) {
-            return new Progress(State.FAILURE, id + ": " + held(status, "Stalled"));
+            return new Progress(State.FAILURE, id + ": " + describeRollout(status, "Stalled"));
         }
         if (status.isTrue("Ready")) {
             return new Progress(State.SUCCESS, id + (status.isTrue(EnsembleStatus.STOPPED) ? STOPPED : HEALTHY));
         }
-        return new Progress(State.PENDING, id + ": " + updated(status) + held(status, "Ready"));
+        return new Progress(State.PENDING, id + ": " + updated(status) + describeRollout(status, "Ready"));
     }
 
-    /** How many servers run the wanted revision, while some do not. */
+    /** Says how many servers are on the desired revision; empty once all are. */
     private static String updated(EnsembleStatus status) {
         int members = status.members().size();
         return isOutdated(status) ? members - status.rollout().outdated() + " of " + members + ", " : "";
@@ -163,8 +164,8 @@ final class RolloutReport {
         return rollout != null && rollout.outdated() != null && rollout.outdated() > 0;
     }
 
-    /** The closed gate or the step, and why. */
-    private static String held(EnsembleStatus status, String condition) {
+    /** Describes the closed gate or the current step, with its reason. */
+    private static String describeRollout(EnsembleStatus status, String condition) {
         RolloutStatus rollout = status.rollout();
         if (rollout == null) {
             return condition(status, condition).map(Condition::message).orElse("");

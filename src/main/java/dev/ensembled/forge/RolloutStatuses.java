@@ -16,17 +16,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Keeps the status of the followed commit up to date, and those of earlier commits whose ensembles are not ready yet, also
- * after a restart of the daemon. A commit whose rollout has succeeded keeps this status, whatever happens to its ensembles
- * later, unless their servers become outdated. Not thread-safe.
+ * Keeps commit statuses up to date, across daemon restarts, for the current commit and for earlier commits whose
+ * ensembles are not ready yet. Once a rollout has succeeded, its commit keeps that status whatever happens to the
+ * ensembles later, unless their servers become outdated. Not thread-safe.
  */
 final class RolloutStatuses {
-    /** A text that changes often is not written more often, and ever more seldom during a long rollout. */
+    /** The minimum time between updates that change only the description. The gap grows during a long rollout. */
     private static final Duration MINIMUM_GAP = Duration.ofSeconds(10);
 
     private static final int WRITES_PER_GAP = 10;
 
-    /** GitHub takes 1,000 statuses of a commit in a context. The others are for the last one, also after restarts. */
+    /** GitHub allows 1,000 statuses per commit and context. The rest is reserved for the final status and restarts. */
     private static final int MAX_WRITES = 900;
 
     private final String context;
@@ -34,7 +34,7 @@ final class RolloutStatuses {
     private final Clock clock;
     private final Map<String, Reported> followed = new LinkedHashMap<>();
 
-    /** The status that was put into the queue last, and how many there were. */
+    /** The last queued status of a commit, and the number of writes so far. */
     private record Reported(CommitStatus status, Instant at, int writes) {
         Instant nextText() {
             return at.plus(MINIMUM_GAP.multipliedBy(1 + writes / WRITES_PER_GAP));
@@ -53,9 +53,9 @@ final class RolloutStatuses {
                 Optional.of(git.reference()).filter(Branch.class::isInstance).map(Reference::name);
         git.commit().ifPresent(commit -> followed.putIfAbsent(commit.id(), null));
         report.rollingOut().forEach(commit -> followed.putIfAbsent(commit, null));
-        followed.entrySet().removeIf(each -> {
-            boolean ended = updated(each, report, branch);
-            return ended && !isCurrent(each.getKey(), git);
+        followed.entrySet().removeIf(entry -> {
+            boolean finished = updateStatus(entry, report, branch);
+            return finished && !isCurrent(entry.getKey(), git);
         });
     }
 
@@ -63,14 +63,14 @@ final class RolloutStatuses {
         return git.commit().filter(latest -> latest.id().equals(commit)).isPresent();
     }
 
-    /** Writes the status of a commit if it has changed; returns whether it will not change any more. */
-    private boolean updated(Map.Entry<String, Reported> commit, RolloutReport report, Optional<String> branch) {
+    /** Queues a commit's status if it has changed, and returns whether the status is final. */
+    private boolean updateStatus(Map.Entry<String, Reported> commit, RolloutReport report, Optional<String> branch) {
         Reported last = commit.getValue();
         if (last != null && isFinal(last.status())) {
             return true;
         }
         CommitStatus next = report.of(commit.getKey());
-        // A failure is still the truth about a commit that was replaced by its correction
+        // A failed commit stays failed when a fix supersedes it.
         boolean corrected =
                 next.state() == State.CANCELED && (last == null || last.status().state() == State.FAILURE);
         if (!corrected && isWorthWriting(last, next)) {
@@ -89,8 +89,8 @@ final class RolloutStatuses {
         if (last == null || isFinal(next)) {
             return true;
         }
-        boolean otherState = last.status().state() != next.state();
-        boolean otherText = !last.status().equals(next) && !clock.instant().isBefore(last.nextText());
-        return last.writes() < MAX_WRITES && (otherState || otherText);
+        boolean stateChanged = last.status().state() != next.state();
+        boolean textChanged = !last.status().equals(next) && !clock.instant().isBefore(last.nextText());
+        return last.writes() < MAX_WRITES && (stateChanged || textChanged);
     }
 }

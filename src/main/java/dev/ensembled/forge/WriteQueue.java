@@ -18,21 +18,22 @@ import java.util.function.LongSupplier;
 import org.jboss.logging.Logger;
 
 /**
- * What is still to be written to a forge. For each place, such as the comment on a pull request, only the latest content
- * counts, and content that is there already is not written again. A write that fails stays in the queue, and the others go on if it
- * alone fails; only content that the forge refuses is dropped, since it would be refused again. Not thread-safe.
+ * The pending writes to a Git provider. For each place, such as the comment on a pull request, only the latest content
+ * is kept, and content that is already there is not written again. A failed write stays queued, and does not block the
+ * others if the failure is specific to it. Content that the provider rejects is dropped, because it would be rejected
+ * again. Not thread-safe.
  */
 final class WriteQueue {
     private static final Logger LOG = Logger.getLogger(WriteQueue.class);
-    /** More than all pull requests and commits that are of interest at a time. */
+    /** More than the number of pull requests and commits that are relevant at any time. */
     private static final int MAX_PLACES = 1_000;
 
-    /** GitHub allows 500 writes in an hour: these at once, and 400 in the hour after them. */
+    /** GitHub allows 500 writes per hour: a burst of 100, and 400 over the following hour. */
     private static final Rate RATE = new Rate(100, Duration.ofSeconds(9));
 
     private static final ExponentialBackoff BACKOFF =
             new ExponentialBackoff(Duration.ofMinutes(1), Duration.ofMinutes(10), new Random());
-    /** About three days, so that a weekend may pass before somebody gives the access back. */
+    /** About three days, so that lost access can be restored after a weekend. */
     private static final int MAX_FAILURES = 3 * 24 * 6;
 
     private final Clock clock;
@@ -43,7 +44,7 @@ final class WriteQueue {
     /**
      * Creates an empty queue.
      *
-     * @param nanoTime as {@link System#nanoTime}
+     * @param nanoTime a time source like {@link System#nanoTime}
      */
     WriteQueue(Clock clock, LongSupplier nanoTime) {
         this.clock = clock;
@@ -51,10 +52,10 @@ final class WriteQueue {
     }
 
     /**
-     * Something to write.
+     * A write to the provider.
      *
-     * @param place what it replaces, as the forge names it
-     * @param content equal to other content that reads the same
+     * @param place identifies the comment or status that this write replaces
+     * @param content compared with {@code equals} to detect unchanged content
      */
     record Write(String place, Object content, Request request) {}
 
@@ -64,20 +65,20 @@ final class WriteQueue {
     }
 
     /**
-     * A write that waits.
+     * A queued write.
      *
-     * @param failures that concern this write alone
-     * @param refusal why it failed last; empty before the first attempt
-     * @param next when to try again
+     * @param failures the number of failures specific to this write
+     * @param rejection why the last attempt failed; empty before the first attempt
+     * @param next when to retry
      */
-    private record Pending(Write write, int failures, Optional<ForgeFailedException> refusal, Instant next) {
-        /** Other content for a place without access waits as long: a text that changes often would be refused as often. */
+    private record Pending(Write write, int failures, Optional<ForgeFailedException> rejection, Instant next) {
+        /** New content keeps the backoff, or frequently changing text would cause equally frequent rejections. */
         Pending with(Write other) {
-            return new Pending(other, failures, refusal, next);
+            return new Pending(other, failures, rejection, next);
         }
     }
 
-    /** Forgets the oldest places. */
+    /** A map that evicts its oldest entries. */
     private static final class Recent<V> extends LinkedHashMap<String, V> {
         private static final long serialVersionUID = 1;
 
@@ -87,7 +88,7 @@ final class WriteQueue {
         }
     }
 
-    /** Adds a write, in place of an earlier one for the same place. */
+    /** Adds a write, replacing any queued write for the same place. */
     void put(Write write) {
         if (write.content().equals(written.get(write.place()))) {
             pending.remove(write.place());
@@ -95,7 +96,7 @@ final class WriteQueue {
             pending.merge(
                     write.place(),
                     new Pending(write, 0, Optional.empty(), Instant.MIN),
-                    (former, next) -> former.with(write));
+                    (previous, next) -> previous.with(write));
         }
     }
 
@@ -103,17 +104,17 @@ final class WriteQueue {
         return pending.size();
     }
 
-    /** How many writes wait for their first attempt. */
+    /** Returns the number of writes that have not been attempted yet. */
     long untried() {
         return pending.values().stream()
-                .filter(each -> each.refusal().isEmpty())
+                .filter(queued -> queued.rejection().isEmpty())
                 .count();
     }
 
-    /** Why a write waits that was tried; empty if there is none. */
-    Optional<ForgeFailedException> refusal() {
+    /** Returns the failure of a write that is waiting for a retry, if there is one. */
+    Optional<ForgeFailedException> rejection() {
         return pending.values().stream()
-                .flatMap(each -> each.refusal().stream())
+                .flatMap(queued -> queued.rejection().stream())
                 .findFirst();
     }
 
@@ -124,15 +125,15 @@ final class WriteQueue {
 
     private Optional<Pending> next() {
         return pending.values().stream()
-                .filter(each -> !clock.instant().isBefore(each.next()))
+                .filter(queued -> !clock.instant().isBefore(queued.next()))
                 .findFirst();
     }
 
     /**
-     * Sends one write, the oldest that is due, unless too many were sent in the last hour.
+     * Sends the oldest due write, unless the rate limit is reached.
      *
-     * @return why the forge refused this write; empty if it did not
-     * @throws ForgeFailedException if the forge cannot be used now; the write stays in the queue
+     * @return why the provider rejected this write; empty if it did not
+     * @throws ForgeFailedException if the provider is unavailable; the write stays queued
      */
     Optional<ForgeFailedException> send(Forge forge) throws ForgeFailedException {
         Optional<Pending> next = next();
@@ -143,37 +144,37 @@ final class WriteQueue {
         try {
             write.request().send(forge);
         } catch (ForgeFailedException e) {
-            return Optional.of(refused(next.get(), e));
+            return Optional.of(onRejected(next.get(), e));
         }
-        done(write);
+        markDone(write);
         return Optional.empty();
     }
 
-    private void done(Write write) {
+    private void markDone(Write write) {
         written.put(write.place(), write.content());
         pending.remove(write.place());
     }
 
-    private ForgeFailedException refused(Pending refused, ForgeFailedException why) throws ForgeFailedException {
-        Write write = refused.write();
-        int failures = refused.failures() + 1;
-        switch (why.kind()) {
-            case TRANSIENT, CREDENTIALS -> throw why;
+    private ForgeFailedException onRejected(Pending attempt, ForgeFailedException failure) throws ForgeFailedException {
+        Write write = attempt.write();
+        int failures = attempt.failures() + 1;
+        switch (failure.kind()) {
+            case TRANSIENT, CREDENTIALS -> throw failure;
             case MISSING -> {
                 if (failures < MAX_FAILURES) {
                     Instant next = clock.instant().plus(BACKOFF.after(failures));
-                    pending.put(write.place(), new Pending(write, failures, Optional.of(why), next));
+                    pending.put(write.place(), new Pending(write, failures, Optional.of(failure), next));
                 } else {
                     pending.remove(write.place());
                 }
             }
-            case REQUEST -> done(write);
+            case REQUEST -> markDone(write);
         }
         LogEntry.of("forge refused a write")
                 .with(LogKey.PLACE, write.place())
-                .with(LogKey.WHAT, why.getMessage())
-                .with(LogKey.TODO, why.toDo())
+                .with(LogKey.WHAT, failure.getMessage())
+                .with(LogKey.TODO, failure.toDo())
                 .log(LOG, failures == 1 ? Logger.Level.WARN : Logger.Level.DEBUG, null);
-        return why;
+        return failure;
     }
 }

@@ -1,5 +1,5 @@
 /**
- * Pull requests: the plan of each open pull request as a comment and a status on the forge, and the state of the rollout
- * as a status of the commit that was merged. A forge that fails delays these, and nothing else.
+ * Reports to the Git provider: the plan of each open pull request as a comment and a status, and the progress of a
+ * rollout as a status on the merged commit. A failing provider delays only these reports.
  */
 package dev.ensembled.forge;

@@ -6,14 +6,14 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * The answer to a request. It contains nothing of the request.
+ * The HTTP response to a webhook request. It never echoes any part of the request.
  *
- * @param body short JSON
- * @param retryAfter when the sender may try again; zero if that is not limited
+ * @param body a short JSON document
+ * @param retryAfter how long the sender should wait before retrying; zero if there is no limit
  */
 record Answer(int status, String body, Duration retryAfter) {
     private static final JsonMapper JSON = new JsonMapper();
-    private static final Duration SOON = Duration.ofSeconds(5);
+    private static final Duration OVERLOAD_RETRY_DELAY = Duration.ofSeconds(5);
 
     static final Answer REQUESTED = of(202, "fetch", "requested");
     static final Answer OTHER_EVENT = of(202, "fetch", "not requested: the event is not a push");
@@ -26,15 +26,15 @@ record Answer(int status, String body, Duration retryAfter) {
     static final Answer TOO_LARGE = of(413, "error", "the body is too large");
     static final Answer FAILED = of(500, "error", "internal error; see the log of the daemon");
     static final Answer OVERLOADED =
-            of(503, "error", "too many requests are being received").after(SOON);
+            of(503, "error", "too many requests are being received").after(OVERLOAD_RETRY_DELAY);
     static final Answer NO_SECRET = of(
             403,
             "error",
             "webhooks need a secret: put one into the file webhook-secret of the Git credentials"
                     + " (the key webhook-secret of the Secret ensembled-git); the log of the daemon has the details");
 
-    static Answer unauthorized(String why) {
-        return of(401, "error", why);
+    static Answer unauthorized(String reason) {
+        return of(401, "error", reason);
     }
 
     static Answer tooMany(Duration wait) {
@@ -58,7 +58,7 @@ record Answer(int status, String body, Duration retryAfter) {
         return status / 100 == 2;
     }
 
-    /** Returns the whole seconds for the header Retry-After, rounded up; zero for none. */
+    /** Returns the value for the Retry-After header, rounded up to whole seconds; zero for no header. */
     long retryAfterSeconds() {
         return retryAfter.plusNanos(999_999_999).toSeconds();
     }

@@ -5,53 +5,53 @@ import io.vertx.core.http.HttpServerRequest;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/** Receives the body of a request within the limits: of this body, and of all bodies that are being received. */
+/** Reads a request body, enforcing both the limit per body and the limit for all bodies in flight. */
 final class BodyReader {
-    /** The bodies that are being received, together, in bytes. */
+    /** Counts the bytes of all bodies in flight. */
     static final class Memory {
         private final AtomicInteger used = new AtomicInteger();
     }
 
     private final Limits limits;
     private final Memory memory;
-    private final Consumer<byte[]> complete;
-    private final Consumer<Answer> refused;
+    private final Consumer<byte[]> onComplete;
+    private final Consumer<Answer> onRejected;
     private Buffer body = Buffer.buffer();
-    private int held;
-    private boolean ended;
+    private int bufferedBytes;
+    private boolean finished;
 
-    private BodyReader(Limits limits, Memory memory, Consumer<byte[]> complete, Consumer<Answer> refused) {
+    private BodyReader(Limits limits, Memory memory, Consumer<byte[]> onComplete, Consumer<Answer> onRejected) {
         this.limits = limits;
         this.memory = memory;
-        this.complete = complete;
-        this.refused = refused;
+        this.onComplete = onComplete;
+        this.onRejected = onRejected;
     }
 
     /**
-     * Receives the body on the thread of the request, and calls one of the consumers, or none if the connection ends before
-     * the body does. A body whose announced length is over the limit is refused before anything of it is received.
+     * Reads the body on the request's thread. Calls exactly one of the consumers, or neither if the connection closes
+     * before the body is complete. A body whose declared length exceeds the limit is rejected without being read.
      */
     static void read(
             HttpServerRequest request,
             Limits limits,
             Memory memory,
-            Consumer<byte[]> complete,
-            Consumer<Answer> refused) {
-        if (announced(request) > limits.body()) {
-            refused.accept(Answer.TOO_LARGE);
+            Consumer<byte[]> onComplete,
+            Consumer<Answer> onRejected) {
+        if (declaredLength(request) > limits.body()) {
+            onRejected.accept(Answer.TOO_LARGE);
             return;
         }
         if (request.headers().contains("Expect", "100-continue", true)) {
             request.response().writeContinue();
         }
-        BodyReader reader = new BodyReader(limits, memory, complete, refused);
-        request.handler(reader::received);
+        BodyReader reader = new BodyReader(limits, memory, onComplete, onRejected);
+        request.handler(reader::onChunk);
         request.exceptionHandler(failure -> reader.release());
         request.endHandler(end -> reader.end());
     }
 
-    /** Zero for a body that is sent in chunks. */
-    private static long announced(HttpServerRequest request) {
+    /** Returns zero for a chunked body. */
+    private static long declaredLength(HttpServerRequest request) {
         String length = request.getHeader("Content-Length");
         try {
             return length == null ? 0 : Long.parseLong(length);
@@ -60,32 +60,32 @@ final class BodyReader {
         }
     }
 
-    private void received(Buffer chunk) {
-        if (ended) {
+    private void onChunk(Buffer chunk) {
+        if (finished) {
             return;
         }
-        held += chunk.length();
+        bufferedBytes += chunk.length();
         boolean full = memory.used.addAndGet(chunk.length()) > limits.buffered();
-        if (held > limits.body() || full) {
+        if (bufferedBytes > limits.body() || full) {
             release();
-            refused.accept(full ? Answer.OVERLOADED : Answer.TOO_LARGE);
+            onRejected.accept(full ? Answer.OVERLOADED : Answer.TOO_LARGE);
         } else {
             body.appendBuffer(chunk);
         }
     }
 
     private void end() {
-        if (!ended) {
+        if (!finished) {
             byte[] bytes = body.getBytes();
             release();
-            complete.accept(bytes);
+            onComplete.accept(bytes);
         }
     }
 
     private void release() {
-        if (!ended) {
-            ended = true;
-            memory.used.addAndGet(-held);
+        if (!finished) {
+            finished = true;
+            memory.used.addAndGet(-bufferedBytes);
             body = Buffer.buffer();
         }
     }

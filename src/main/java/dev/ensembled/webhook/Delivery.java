@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** A request to a webhook as it was received: its headers, and the bytes of its body, before anything is parsed. */
+/** A raw webhook request: its headers and unparsed body. */
 final class Delivery {
     private final Map<String, List<String>> headers = new TreeMap<>();
     private final byte[] body;
@@ -14,8 +14,8 @@ final class Delivery {
     /**
      * Creates a delivery.
      *
-     * @param headers all values of each header; names in any case
-     * @param body is not copied, and must not be changed afterwards
+     * @param headers all values of each header; names are case-insensitive
+     * @param body not copied, so it must not be modified afterwards
      */
     Delivery(Map<String, List<String>> headers, byte[] body) {
         headers.forEach((name, values) -> this.headers.put(name.toLowerCase(Locale.ROOT), List.copyOf(values)));

@@ -13,9 +13,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jboss.logging.Logger;
 
 /**
- * Handles the delivery for one source: read the secret, verify, limit the rate, and request a fetch if the delivery asks for
- * one. A replayed delivery has no other effect than one more fetch, of which the source does at most one per second.
- * Thread-safe; reads a file.
+ * Handles a delivery for one source: reads the secret, verifies the delivery, applies the rate limit, and triggers a
+ * fetch if needed. A replayed delivery only causes one more fetch, and a source fetches at most once per second.
+ * Thread-safe; blocks on file I/O.
  */
 final class DeliveryHandler {
     private static final Logger LOG = Logger.getLogger(DeliveryHandler.class);
@@ -42,8 +42,8 @@ final class DeliveryHandler {
                     .debug(LOG);
             return Answer.unauthorized(verified.refusal());
         }
-        // Only verified deliveries count, so that other senders cannot use up the rate.
-        // None is refused: GitLab disables a webhook that fails four times in a row.
+        // Only verified deliveries count, so other senders cannot exhaust the limit. The response is still a success,
+        // because GitLab disables a webhook that fails four times in a row.
         if (!limiter.take(name).isZero()) {
             LogEntry.of("webhook ignored")
                     .with(LogKey.SOURCE, name)
@@ -51,10 +51,10 @@ final class DeliveryHandler {
                     .debug(LOG);
             return Answer.TOO_OFTEN;
         }
-        return answer(name, source, verified.provider().get(), delivery);
+        return dispatch(name, source, verified.provider().get(), delivery);
     }
 
-    private static Answer answer(String name, HookedSource source, Provider provider, Delivery delivery) {
+    private static Answer dispatch(String name, HookedSource source, Provider provider, Delivery delivery) {
         DeliveryKind hint = DeliveryKind.of(provider, delivery, source.follows());
         LogEntry.of("webhook received")
                 .with(LogKey.SOURCE, name)
@@ -73,7 +73,7 @@ final class DeliveryHandler {
         };
     }
 
-    /** Reads the current secrets; empty if there is none, with a warning in the log when the reason changes. */
+    /** Reads the current secrets; empty if there are none. Logs a warning whenever the reason changes. */
     Optional<List<Secret>> secrets(String name, HookedSource source) {
         String problem;
         try {
@@ -96,7 +96,7 @@ final class DeliveryHandler {
                     .with(LogKey.REASON, problem)
                     .with(
                             LogKey.TODO,
-                            "put a secret of at least " + Secret.SHORTEST
+                            "put a secret of at least " + Secret.MIN_LENGTH
                                     + " characters into this file; it is read again for each request")
                     .warn(LOG);
         }

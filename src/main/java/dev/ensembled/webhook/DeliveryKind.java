@@ -4,28 +4,27 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** What a verified delivery asks for. Pure; the content of the body decides nothing else. */
+/** The action that a verified delivery asks for. The body has no influence beyond this choice. */
 enum DeliveryKind {
     FETCH,
-    /** A pull request was opened or has changed, or is in a merge queue. */
+    /** A pull request was opened, changed, or added to a merge queue. */
     PLAN_PULL_REQUESTS,
-    /** The sender tests the connection. */
+    /** The sender is testing the connection. */
     PING,
     /** The event is not a push. */
     OTHER_EVENT,
-    /** Only branches and tags were pushed that the source does not follow. */
+    /** The push affects only branches and tags that the source does not follow. */
     OTHER_REF;
 
-    /** The branches that a merge queue of GitHub makes. */
+    /** The prefix of the branches that GitHub's merge queue creates. */
     private static final String MERGE_QUEUE = "refs/heads/gh-readonly-queue/";
 
     private static final Set<String> GITLAB_PUSHES = Set.of("push", "tag_push", "repository_update");
 
     /**
-     * Returns what the delivery asks for: a push leads to a fetch, unless the body says clearly that it concerns nothing that
-     * the source follows.
+     * Classifies a delivery. A push triggers a fetch unless the body clearly shows that no followed ref changed.
      *
-     * @param follows whether the source follows a reference, such as {@code refs/heads/main}
+     * @param follows tests whether the source follows a ref, such as {@code refs/heads/main}
      */
     static DeliveryKind of(Provider provider, Delivery delivery, Predicate<String> follows) {
         return switch (provider.event(delivery)) {

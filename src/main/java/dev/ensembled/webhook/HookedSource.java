@@ -5,12 +5,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * A source whose forge may send webhooks.
+ * A source that can receive webhooks.
  *
  * @param secret the file with the secret, which is read for each delivery
- * @param follows whether the source follows a reference, such as {@code refs/heads/main}
- * @param fetch requests a fetch, from any thread
- * @param planPullRequests requests plans of the pull requests, from any thread; returns false if nothing is reported to a
- *     forge
+ * @param follows tests whether the source follows a ref, such as {@code refs/heads/main}
+ * @param fetch triggers a fetch, from any thread
+ * @param planPullRequests triggers planning of pull requests, from any thread; returns false if the source has no Git
+ *     provider configured
  */
 record HookedSource(MountedFile secret, Predicate<String> follows, Runnable fetch, BooleanSupplier planPullRequests) {}

@@ -4,12 +4,12 @@ import dev.ensembled.common.Rate;
 import java.time.Duration;
 
 /**
- * What senders may cost, verified or not.
+ * Resource limits for all senders, verified or not.
  *
- * @param body of one request, in bytes
- * @param buffered of all requests that are being received, in bytes
- * @param connections at the same time
- * @param deadline from the start of a connection to the last byte of its only request, however slowly the sender sends
+ * @param body the maximum size of one body, in bytes
+ * @param buffered the maximum size of all bodies in flight, in bytes
+ * @param connections the maximum number of concurrent connections
+ * @param deadline the time allowed from opening a connection to the last byte of its single request
  * @param client the rate of requests from one address
  * @param source the rate of verified deliveries for one source
  */

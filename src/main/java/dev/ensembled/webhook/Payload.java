@@ -13,27 +13,27 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The few fields of a push that matter, of all providers. Everything else in the body is skipped while it is read. A
- * component is null if the body does not have it.
+ * The relevant fields of a push event, across all providers. The parser skips everything else. A component is null if
+ * the body does not have it.
  *
- * @param ref of GitHub, GitLab, Gitea, Forgejo and the generic form, such as {@code refs/heads/main}
- * @param eventName of GitLab
- * @param push of Bitbucket Cloud
- * @param changes of Bitbucket Data Center
+ * @param ref sent by GitHub, GitLab, Gitea, Forgejo and generic senders, such as {@code refs/heads/main}
+ * @param eventName sent by GitLab
+ * @param push sent by Bitbucket Cloud
+ * @param changes sent by Bitbucket Data Center
  */
 record Payload(String ref, @JsonProperty("event_name") String eventName, Push push, List<Change> changes) {
     /** Nothing is known about the push. */
     static final Payload UNKNOWN = new Payload(null, null, null, null);
 
-    private static final int DEEPEST = 64;
-    private static final int LONGEST_NAME = 1_000;
-    private static final int LONGEST_NUMBER = 100;
+    private static final int MAX_DEPTH = 64;
+    private static final int MAX_NAME_LENGTH = 1_000;
+    private static final int MAX_NUMBER_LENGTH = 100;
 
     private static final ObjectReader READER = JsonMapper.builder(JsonFactory.builder()
                     .streamReadConstraints(StreamReadConstraints.builder()
-                            .maxNestingDepth(DEEPEST)
-                            .maxNameLength(LONGEST_NAME)
-                            .maxNumberLength(LONGEST_NUMBER)
+                            .maxNestingDepth(MAX_DEPTH)
+                            .maxNameLength(MAX_NAME_LENGTH)
+                            .maxNumberLength(MAX_NUMBER_LENGTH)
                             .maxStringLength(Limits.DEFAULT.body())
                             .maxDocumentLength(Limits.DEFAULT.body())
                             .build())
@@ -42,19 +42,19 @@ record Payload(String ref, @JsonProperty("event_name") String eventName, Push pu
             .build()
             .readerFor(Payload.class);
 
-    /** The push of Bitbucket Cloud. */
+    /** A push on Bitbucket Cloud. */
     record Push(List<CloudChange> changes) {}
 
-    /** One changed branch or tag of Bitbucket Cloud: {@code now} is null if it was deleted, {@code old} if it was created. */
+    /** A changed ref on Bitbucket Cloud. {@code now} is null if it was deleted, and {@code old} if it was created. */
     record CloudChange(@JsonProperty("new") CloudRef now, CloudRef old) {
         private Optional<String> ref() {
-            return Optional.ofNullable(now).or(() -> Optional.ofNullable(old)).flatMap(CloudRef::full);
+            return Optional.ofNullable(now).or(() -> Optional.ofNullable(old)).flatMap(CloudRef::fullName);
         }
     }
 
-    /** A branch or tag of Bitbucket Cloud, with its short name. */
+    /** A branch or tag on Bitbucket Cloud, with its short name. */
     record CloudRef(String type, String name) {
-        private Optional<String> full() {
+        private Optional<String> fullName() {
             if (name == null || type == null) {
                 return Optional.empty();
             }
@@ -66,10 +66,10 @@ record Payload(String ref, @JsonProperty("event_name") String eventName, Push pu
         }
     }
 
-    /** One changed branch or tag of Bitbucket Data Center. */
+    /** A changed branch or tag on Bitbucket Data Center. */
     record Change(String refId) {}
 
-    /** Reads a body; if it is anything else than the JSON of a push, nothing is known about it. */
+    /** Parses a body; returns {@link #UNKNOWN} if it is not the JSON of a push. */
     static Payload read(byte[] body) {
         try {
             Payload payload = READER.readValue(body);
@@ -86,24 +86,24 @@ record Payload(String ref, @JsonProperty("event_name") String eventName, Push pu
         }
         if (push != null && push.changes() != null) {
             return complete(push.changes().stream()
-                    .map(one -> one == null ? Optional.<String>empty() : one.ref())
+                    .map(change -> change == null ? Optional.<String>empty() : change.ref())
                     .toList());
         }
         if (changes != null) {
             return complete(changes.stream()
-                    .map(one -> Optional.ofNullable(one).map(Change::refId))
+                    .map(change -> Optional.ofNullable(change).map(Change::refId))
                     .toList());
         }
         return Optional.empty();
     }
 
-    /** The changed references, if each of them is known. */
-    private static Optional<Set<String>> complete(List<Optional<String>> each) {
-        if (each.isEmpty() || each.stream().anyMatch(Optional::isEmpty)) {
+    /** Returns the changed refs if all of them are known. */
+    private static Optional<Set<String>> complete(List<Optional<String>> refs) {
+        if (refs.isEmpty() || refs.stream().anyMatch(Optional::isEmpty)) {
             return Optional.empty();
         }
         Set<String> all = new HashSet<>();
-        each.forEach(one -> one.ifPresent(all::add));
+        refs.forEach(change -> change.ifPresent(all::add));
         return Optional.of(all);
     }
 }

@@ -6,11 +6,11 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Who sends a delivery, recognized by the header that proves it. Gitea and Forgejo also send the headers of GitHub, so the
- * order matters: the first provider whose header is present is the only one whose header counts.
+ * The sender of a delivery, identified by its signature header. Gitea and Forgejo also send GitHub's headers, so the
+ * order matters: only the first provider whose header is present counts.
  */
 enum Provider {
-    /** Scripts and other forges; see docs/webhooks.md. */
+    /** Scripts and other Git providers; see docs/webhooks.md. */
     GENERIC("X-Ensembled-Signature", SignatureForm.SHA256, "X-Ensembled-Event"),
     FORGEJO("X-Forgejo-Signature", SignatureForm.HEX, "X-Forgejo-Event"),
     GITEA("X-Gitea-Signature", SignatureForm.HEX, "X-Gitea-Event"),
@@ -27,15 +27,15 @@ enum Provider {
         PUSH,
         /** A pull request was opened or has changed. */
         PULL_REQUEST,
-        /** The sender tests the connection. */
+        /** The sender is testing the connection. */
         PING,
         OTHER;
 
-        /** By its name at any provider: no name has two meanings. An event without a name may be a push. */
+        /** Event names do not collide across providers. An unnamed event may be a push. */
         private static Event named(String name) {
             return switch (name) {
                 case "", "push" -> PUSH;
-                // GitLab; the body of a system hook says which event it is
+                // GitLab; for a system hook, the event type is in the body
                 case "Push Hook", "Tag Push Hook", "System Hook" -> PUSH;
                 // Bitbucket
                 case "repo:push", "repo:refs_changed", "mirror:repo_synchronized" -> PUSH;
@@ -57,19 +57,19 @@ enum Provider {
         this.eventHeader = eventHeader;
     }
 
-    /** Returns the sender; empty if the delivery has none of the headers. */
+    /** Identifies the sender; empty if the delivery has no signature header. */
     static Optional<Provider> of(Delivery delivery) {
         return Arrays.stream(values())
                 .filter(provider -> !delivery.values(provider.signatureHeader).isEmpty())
                 .findFirst();
     }
 
-    /** Returns the headers of which a delivery needs one, for messages. */
+    /** Lists the accepted signature headers, for messages. */
     static String signatureHeaders() {
         return Arrays.stream(values()).map(provider -> provider.signatureHeader).collect(Collectors.joining(", "));
     }
 
-    /** Returns the values of the header that proves the sender; more than one is ambiguous. */
+    /** Returns the values of the signature header. More than one value is ambiguous. */
     List<String> signatures(Delivery delivery) {
         return delivery.values(signatureHeader);
     }
@@ -78,7 +78,6 @@ enum Provider {
         return form;
     }
 
-    /** Returns the event. */
     Event event(Delivery delivery) {
         return Event.named(delivery.value(eventHeader).orElse(""));
     }

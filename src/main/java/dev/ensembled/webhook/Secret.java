@@ -10,12 +10,14 @@ import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** The secret that a forge and ensembled share. It is never shown. Comparisons take the same time wherever values differ. */
+/** The secret shared with the Git provider. It is never displayed, and all comparisons take constant time. */
 final class Secret {
-    /** A shorter secret could be guessed from one recorded delivery. In characters; in bytes for a signing token. */
-    static final int SHORTEST = 16;
+    /**
+     * A shorter secret could be brute-forced from one recorded delivery. In characters, or bytes for a signing token.
+     */
+    static final int MIN_LENGTH = 16;
 
-    private static final int MOST = 2;
+    private static final int MAX_SECRETS = 2;
     private static final String SIGNING_TOKEN = "whsec_";
     private static final String HMAC = "HmacSHA256";
 
@@ -26,9 +28,9 @@ final class Secret {
     }
 
     /**
-     * Reads the content of a file: one line with the secret, or two lines while a secret is replaced by another.
+     * Parses a secret file, which has one line, or two during a rotation.
      *
-     * @throws IllegalArgumentException if the content is something else; the message says what, and contains no secret
+     * @throws IllegalArgumentException if the content is invalid; the message contains no secret
      */
     static List<Secret> parse(String content) {
         List<String> lines = content.lines()
@@ -37,35 +39,35 @@ final class Secret {
                 .toList();
         require(!lines.isEmpty(), "it is empty");
         require(
-                lines.size() <= MOST,
+                lines.size() <= MAX_SECRETS,
                 "it has " + lines.size() + " lines; expected one secret, or two during a rotation");
         List<Secret> secrets = new ArrayList<>();
         for (String line : lines) {
             require(
-                    line.length() >= SHORTEST,
-                    "the secret in line " + (secrets.size() + 1) + " has less than " + SHORTEST + " characters");
+                    line.length() >= MIN_LENGTH,
+                    "the secret in line " + (secrets.size() + 1) + " has less than " + MIN_LENGTH + " characters");
             secrets.add(new Secret(line));
         }
         return secrets;
     }
 
-    private static void require(boolean holds, String message) {
-        if (!holds) {
+    private static void require(boolean condition, String message) {
+        if (!condition) {
             throw new IllegalArgumentException(message);
         }
     }
 
-    /** Whether the other text is this secret itself. Only digests are compared, so that its length does not matter either. */
+    /** Whether {@code other} equals this secret. Digests are compared, so timing does not reveal the length either. */
     boolean isText(String other) {
         return MessageDigest.isEqual(hmac(text, text), hmac(text, other.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** Whether {@code signature} is the HMAC-SHA256 of these parts, one after the other, with the text as the key. */
+    /** Whether {@code signature} is the HMAC-SHA256 of the concatenated parts, keyed with this secret. */
     boolean signed(byte[] signature, byte[]... parts) {
         return MessageDigest.isEqual(hmac(text, parts), signature);
     }
 
-    /** As {@link #signed}, with the key that a signing token ({@code whsec_} and base64) encodes; false for other secrets. */
+    /** Like {@link #signed}, with the key in a signing token ({@code whsec_} and base64); false for other secrets. */
     boolean signedByToken(byte[] signature, byte[]... parts) {
         return tokenKey()
                 .filter(key -> MessageDigest.isEqual(hmac(key, parts), signature))
@@ -77,7 +79,7 @@ final class Secret {
         if (!token.startsWith(SIGNING_TOKEN)) {
             return Optional.empty();
         }
-        return Base64Text.decoded(token.substring(SIGNING_TOKEN.length())).filter(key -> key.length >= SHORTEST);
+        return Base64Text.decoded(token.substring(SIGNING_TOKEN.length())).filter(key -> key.length >= MIN_LENGTH);
     }
 
     private static byte[] hmac(byte[] key, byte[]... parts) {
@@ -98,7 +100,7 @@ final class Secret {
         return "***";
     }
 
-    /** Base64 from outside, which may be malformed. */
+    /** Decodes untrusted Base64, which may be malformed. */
     static final class Base64Text {
         private Base64Text() {}
 

@@ -5,9 +5,11 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/** How the header of a delivery proves that its sender knows the secret. */
+/** How a signature header proves that the sender knows the secret. */
 enum SignatureForm {
-    /** {@code sha256=} and the HMAC-SHA256 of the body in hexadecimal; other algorithms, such as {@code sha1=}, never match. */
+    /**
+     * {@code sha256=} followed by the body's HMAC-SHA256 in hexadecimal. Other algorithms, such as SHA-1, never match.
+     */
     SHA256 {
         @Override
         boolean proves(String value, Secret secret, Delivery delivery) {
@@ -21,7 +23,7 @@ enum SignatureForm {
             return hex(value).filter(mac -> secret.signed(mac, delivery.body())).isPresent();
         }
     },
-    /** The secret itself. It does not depend on the body. */
+    /** The secret itself, independent of the body. */
     TOKEN {
         @Override
         boolean proves(String value, Secret secret, Delivery delivery) {
@@ -29,8 +31,8 @@ enum SignatureForm {
         }
     },
     /**
-     * The specification "Standard Webhooks": {@code v1,} and the HMAC-SHA256 of id, time and body in base64; several of them
-     * are separated by spaces.
+     * Standard Webhooks: {@code v1,} followed by the base64 HMAC-SHA256 of the id, timestamp and body. Multiple
+     * signatures are separated by spaces.
      */
     STANDARD {
         @Override
@@ -38,14 +40,14 @@ enum SignatureForm {
             byte[] signedHead = (delivery.value(ID).orElse("") + "."
                             + delivery.value(TIMESTAMP).orElse("") + ".")
                     .getBytes(StandardCharsets.UTF_8);
-            return Arrays.stream(value.split(" ", MOST_SIGNATURES))
-                    .filter(one -> one.startsWith(VERSION))
-                    .flatMap(one -> Secret.Base64Text.decoded(one.substring(VERSION.length())).stream())
+            return Arrays.stream(value.split(" ", MAX_SIGNATURES))
+                    .filter(signature -> signature.startsWith(VERSION))
+                    .flatMap(signature -> Secret.Base64Text.decoded(signature.substring(VERSION.length())).stream())
                     .anyMatch(mac -> secret.signedByToken(mac, signedHead, delivery.body()));
         }
     };
 
-    /** The headers of the specification that are signed together with the body. */
+    /** The Standard Webhooks headers that are signed together with the body. */
     static final String ID = "webhook-id";
 
     static final String TIMESTAMP = "webhook-timestamp";
@@ -53,9 +55,9 @@ enum SignatureForm {
     private static final String ALGORITHM = "sha256=";
     private static final String VERSION = "v1,";
     private static final int HEX_LENGTH = 64;
-    private static final int MOST_SIGNATURES = 8;
+    private static final int MAX_SIGNATURES = 8;
 
-    /** Whether the value of the header can only come from a sender that knows the secret. */
+    /** Whether the header value proves knowledge of the secret. */
     abstract boolean proves(String value, Secret secret, Delivery delivery);
 
     private static Optional<byte[]> hex(String text) {

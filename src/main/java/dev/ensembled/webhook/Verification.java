@@ -6,43 +6,43 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Whether a delivery comes from a sender that knows the secret. Pure.
+ * The result of checking that a delivery's sender knows the secret.
  *
- * @param provider the sender; empty if the delivery is refused
- * @param refusal why it is refused, for the sender; empty if it is not. It says nothing about the secret
+ * @param provider the sender; empty if the delivery is rejected
+ * @param refusal the reason to give the sender, which reveals nothing about the secret; empty if accepted
  */
 record Verification(Optional<Provider> provider, String refusal) {
-    /** How far the clocks of the sender and of this machine may differ, for the providers that send the time. */
+    /** The allowed clock skew, for providers that send a timestamp. */
     static final Duration TOLERANCE = Duration.ofMinutes(5);
 
-    /** Verifies a delivery against all secrets; each is tried, so that the time does not depend on which one matches. */
+    /** Verifies a delivery. All secrets are tried, so that timing does not reveal which one matches. */
     static Verification of(Delivery delivery, List<Secret> secrets, Instant now) {
         Optional<Provider> provider = Provider.of(delivery);
         if (provider.isEmpty()) {
-            return refused("the request has no signature: set the secret at the sender. Expected one of the headers "
+            return rejected("the request has no signature: set the secret at the sender. Expected one of the headers "
                     + Provider.signatureHeaders());
         }
         List<String> signatures = provider.get().signatures(delivery);
         if (signatures.size() > 1) {
-            return refused("the header of the signature was sent more than once");
+            return rejected("the signature header was sent more than once");
         }
         int proofs = 0;
         for (Secret secret : secrets) {
             proofs += provider.get().form().proves(signatures.get(0), secret, delivery) ? 1 : 0;
         }
         if (proofs == 0) {
-            return refused(
+            return rejected(
                     "the signature does not match: compare the secret at the sender with the file webhook-secret");
         }
         if (provider.get().form() == SignatureForm.STANDARD && !isRecent(delivery, now)) {
-            return refused("the time of the delivery differs by more than " + TOLERANCE.toMinutes()
+            return rejected("the time of the delivery differs by more than " + TOLERANCE.toMinutes()
                     + " minutes from the clock of this machine");
         }
         return new Verification(provider, "");
     }
 
-    private static Verification refused(String why) {
-        return new Verification(Optional.empty(), why);
+    private static Verification rejected(String reason) {
+        return new Verification(Optional.empty(), reason);
     }
 
     private static boolean isRecent(Delivery delivery, Instant now) {

@@ -13,7 +13,7 @@ import java.time.Clock;
 import java.util.Optional;
 import org.jboss.logging.Logger;
 
-/** The port for webhooks, if the settings name one. */
+/** Runs the webhook listener, if a port is configured. */
 @Singleton
 public class WebhookEndpoint implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(WebhookEndpoint.class);
@@ -34,7 +34,7 @@ public class WebhookEndpoint implements AutoCloseable {
     /**
      * Opens the port.
      *
-     * @throws IOException if that is not possible
+     * @throws IOException if the port cannot be opened
      */
     public void open() throws IOException, InterruptedException {
         if (settings.webhook().port().isEmpty()) {

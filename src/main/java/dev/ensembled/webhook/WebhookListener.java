@@ -28,19 +28,18 @@ import java.util.regex.Pattern;
 import org.jboss.logging.Logger;
 
 /**
- * The HTTP server for webhooks, on a port that serves nothing else. It expects requests from the whole internet: each
- * connection has one request and a deadline, and is limited in size before it is read. Deliveries are handled by worker
- * threads.
+ * The HTTP server for webhooks, on a dedicated port. It is designed to face the internet: each connection gets one
+ * request and a deadline, and size limits apply before the body is read. Deliveries are handled on worker threads.
  */
 final class WebhookListener implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(WebhookListener.class);
     private static final Pattern PATH = Pattern.compile("/hooks/([a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?)");
     private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
-    /** How long a refused body is received and discarded, so that the sender reads the answer before the connection ends. */
+    /** How long a rejected body is drained, so that the sender can read the response before the connection closes. */
     private static final Duration LINGER = Duration.ofSeconds(1);
 
-    private static final int LONGEST_LINE = 2_048;
-    private static final int LARGEST_HEADERS = 8_192;
+    private static final int MAX_REQUEST_LINE = 2_048;
+    private static final int MAX_HEADER_BYTES = 8_192;
 
     private final Vertx vertx;
     private final Function<String, Optional<HookedSource>> sources;
@@ -52,9 +51,9 @@ final class WebhookListener implements AutoCloseable {
     private final HttpServer server;
 
     /**
-     * Creates a listener that does not listen yet.
+     * Creates a listener without starting it.
      *
-     * @param sources finds a source by its name; called by the event loop, so it must not block
+     * @param sources looks up a source by name; called on the event loop, so it must not block
      */
     WebhookListener(Vertx vertx, Function<String, Optional<HookedSource>> sources, Limits limits, Clock clock) {
         this.vertx = vertx;
@@ -64,17 +63,17 @@ final class WebhookListener implements AutoCloseable {
         this.clients = new RateLimiter(limits.client(), System::nanoTime);
         this.server = vertx.createHttpServer(new HttpServerOptions()
                         .setHttp2ClearTextEnabled(false)
-                        .setMaxInitialLineLength(LONGEST_LINE)
-                        .setMaxHeaderSize(LARGEST_HEADERS)
+                        .setMaxInitialLineLength(MAX_REQUEST_LINE)
+                        .setMaxHeaderSize(MAX_HEADER_BYTES)
                         .setIdleTimeout((int) limits.deadline().toSeconds() + 1))
-                .connectionHandler(this::connected)
-                .requestHandler(this::received);
+                .connectionHandler(this::onConnection)
+                .requestHandler(this::onRequest);
     }
 
     /**
-     * Listens at all addresses; returns the port.
+     * Listens on all addresses, and returns the port.
      *
-     * @param port 0 for any
+     * @param port 0 for any free port
      * @throws IOException if the port is in use or not permitted; the message says what to do
      */
     int listen(int port) throws IOException, InterruptedException {
@@ -85,7 +84,7 @@ final class WebhookListener implements AutoCloseable {
                     .get(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                     .actualPort();
         } catch (ExecutionException e) {
-            // Without the cause: the command line shows the innermost message, which does not say what to do.
+            // The cause is omitted: the CLI shows the innermost message, which would not say what to do.
             throw new IOException("cannot listen for webhooks at port " + port + ": "
                     + e.getCause().getMessage() + ". Set ENSEMBLED_WEBHOOK_PORT to a free port");
         } catch (TimeoutException e) {
@@ -93,7 +92,7 @@ final class WebhookListener implements AutoCloseable {
         }
     }
 
-    private void connected(HttpConnection connection) {
+    private void onConnection(HttpConnection connection) {
         if (connections.incrementAndGet() > limits.connections()) {
             connections.decrementAndGet();
             connection.close();
@@ -106,12 +105,12 @@ final class WebhookListener implements AutoCloseable {
         });
     }
 
-    private void received(HttpServerRequest request) {
+    private void onRequest(HttpServerRequest request) {
         Matcher path = PATH.matcher(request.path() == null ? "" : request.path());
         if (!path.matches()) {
-            answer(request, Answer.NOT_FOUND);
+            respond(request, Answer.NOT_FOUND);
         } else if (!request.method().equals(HttpMethod.POST)) {
-            answer(request, Answer.NOT_ALLOWED);
+            respond(request, Answer.NOT_ALLOWED);
         } else {
             deliver(request, path.group(1));
         }
@@ -120,12 +119,12 @@ final class WebhookListener implements AutoCloseable {
     private void deliver(HttpServerRequest request, String name) {
         Optional<HookedSource> source = sources.apply(name);
         if (source.isEmpty()) {
-            answer(request, Answer.NOT_FOUND);
+            respond(request, Answer.NOT_FOUND);
             return;
         }
         Duration wait = clients.take(request.remoteAddress().hostAddress());
         if (!wait.isZero()) {
-            answer(request, Answer.tooMany(wait));
+            respond(request, Answer.tooMany(wait));
             return;
         }
         Map<String, List<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
@@ -137,26 +136,26 @@ final class WebhookListener implements AutoCloseable {
                 limits,
                 memory,
                 body -> handle(request, name, source.get(), new Delivery(headers, body), Optional.empty()),
-                refusal ->
-                        handle(request, name, source.get(), new Delivery(headers, new byte[0]), Optional.of(refusal)));
+                rejection -> handle(
+                        request, name, source.get(), new Delivery(headers, new byte[0]), Optional.of(rejection)));
     }
 
     /**
      * Handles a delivery.
      *
-     * @param unread why its body was not read; GitLab's secret proves the sender without it
+     * @param unread the rejection, if the body was not read; GitLab's token can be verified without the body
      */
     private void handle(
             HttpServerRequest request, String name, HookedSource source, Delivery delivery, Optional<Answer> unread) {
         vertx.executeBlocking(() -> handler.handle(name, source, delivery), false)
-                .onSuccess(answer -> answer(request, answer.accepts() ? answer : unread.orElse(answer)))
+                .onSuccess(answer -> respond(request, answer.accepts() ? answer : unread.orElse(answer)))
                 .onFailure(failure -> {
                     LogEntry.of("webhook failed").with(LogKey.SOURCE, name).log(LOG, Logger.Level.ERROR, failure);
-                    answer(request, Answer.FAILED);
+                    respond(request, Answer.FAILED);
                 });
     }
 
-    private void answer(HttpServerRequest request, Answer answer) {
+    private void respond(HttpServerRequest request, Answer answer) {
         HttpServerResponse response = request.response();
         if (response.closed() || response.ended()) {
             return;
@@ -172,7 +171,7 @@ final class WebhookListener implements AutoCloseable {
         response.setStatusCode(answer.status()).end(answer.body()).onComplete(sent -> finish(request));
     }
 
-    /** Closes the connection once the sender has sent its request, or soon. */
+    /** Closes the connection when the request is complete, or after a short delay. */
     private void finish(HttpServerRequest request) {
         HttpConnection connection = request.connection();
         if (request.isEnded()) {

@@ -28,17 +28,17 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** An HTTP server on loopback that answers as an API does, records the requests, and misbehaves on demand. */
+/** A loopback HTTP server that serves a fake API, records requests, and misbehaves on demand. */
 public final class ForgeServer implements AutoCloseable {
     static {
-        // Headers and body are sent apart; with Nagle's algorithm, each answer takes 40 ms or more
+        // Headers and body are sent separately, so Nagle's algorithm would add 40 ms or more to each response.
         System.setProperty("sun.net.httpserver.nodelay", "true");
     }
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int LARGEST_PAGE = 100;
 
-    /** The API of a product, at the path {@code /api}. */
+    /** A provider's API, served at {@code /api}. */
     public interface Api {
         Reply answer(Request request);
     }
@@ -46,21 +46,21 @@ public final class ForgeServer implements AutoCloseable {
     /**
      * A request.
      *
-     * @param path below the address of the API, as it was sent
+     * @param path the raw path, relative to the API's base URL
      */
     public record Request(
             String method, String path, Map<String, String> query, Map<String, String> headers, JsonNode body) {
-        /** Whether a request is for this method and a path that matches. */
+        /** Whether the request has this method and a matching path. */
         public boolean is(String wanted, String pattern) {
             return method.equals(wanted) && path.matches(pattern);
         }
 
-        /** A segment of the path, from 0. */
+        /** Returns a path segment by its zero-based index. */
         public String segment(int index) {
             return path.substring(1).split("/", -1)[index];
         }
 
-        /** The address of the request, on this server. */
+        /** The request's URL on this server. */
         public String address() {
             String parameters = query.entrySet().stream()
                     .map(each -> each.getKey() + "=" + URLEncoder.encode(each.getValue(), StandardCharsets.UTF_8))
@@ -73,7 +73,7 @@ public final class ForgeServer implements AutoCloseable {
         }
     }
 
-    /** An answer; a body that is missing is not sent. */
+    /** A response. A missing body is not sent. */
     public record Reply(int status, JsonNode body, Map<String, String> headers) {
         public static Reply of(int status, JsonNode body) {
             return new Reply(status, body, Map.of());
@@ -90,12 +90,12 @@ public final class ForgeServer implements AutoCloseable {
         }
     }
 
-    /** How the next requests are answered instead. */
+    /** How the server responds to the next requests. */
     public enum Behaviour {
         ANSWER,
-        /** Send the headers, then a character every few milliseconds, for ever. */
+        /** Send the headers, then one character every few milliseconds, forever. */
         DRIP,
-        /** Send megabytes, for ever. */
+        /** Send data endlessly. */
         FLOOD,
         /** Accept the request and never answer. */
         HANG,
@@ -124,7 +124,7 @@ public final class ForgeServer implements AutoCloseable {
         http.start();
     }
 
-    /** The address of the API. */
+    /** The base URL of the API. */
     public URI address() {
         return URI.create("http://127.0.0.1:" + http.getAddress().getPort() + "/api");
     }
@@ -133,18 +133,18 @@ public final class ForgeServer implements AutoCloseable {
         behaviour = next;
     }
 
-    /** Answers every request in this way from now on. */
+    /** Sends this reply to all later requests. */
     public void reply(Reply reply) {
         always = Optional.of(reply);
     }
 
-    /** Answers as the API does again. */
+    /** Restores normal responses. */
     public void answer() {
         always = Optional.empty();
         behaviour = Behaviour.ANSWER;
     }
 
-    /** All requests, such as {@code GET /user}, with the path and the query as they were sent. */
+    /** All requests, such as {@code GET /user}, with their raw path and query. */
     public List<String> requests() {
         return List.copyOf(requests);
     }
@@ -154,13 +154,13 @@ public final class ForgeServer implements AutoCloseable {
     }
 
     /**
-     * One page of a list, with links to the next and the last page, as most forges send them.
+     * Returns one page of a list, with links to the next and last page, as most providers send them.
      *
-     * @param address of the list, in the links
-     * @param usual the number of elements if the request has none
+     * @param address the list's URL, for the links
+     * @param defaultSize the page size if the request specifies none
      */
-    public static Reply page(Request request, List<? extends JsonNode> elements, String address, int usual) {
-        int size = Math.min(LARGEST_PAGE, Integer.parseInt(request.query().getOrDefault("per_page", "" + usual)));
+    public static Reply page(Request request, List<? extends JsonNode> elements, String address, int defaultSize) {
+        int size = Math.min(LARGEST_PAGE, Integer.parseInt(request.query().getOrDefault("per_page", "" + defaultSize)));
         int page = Integer.parseInt(request.query().getOrDefault("page", "1"));
         int last = Math.max(1, (elements.size() + size - 1) / size);
         ArrayNode body = JsonNodeFactory.instance.arrayNode();
@@ -173,7 +173,7 @@ public final class ForgeServer implements AutoCloseable {
         return reply.with("Link", link + (page + 1) + ">; rel=\"next\", " + link + last + ">; rel=\"last\"");
     }
 
-    /** An address of this server at which there is no API. */
+    /** A URL on this server that does not serve the API. */
     public static String publicAddress(Request request) {
         return "http://" + request.header("Host") + "/public";
     }

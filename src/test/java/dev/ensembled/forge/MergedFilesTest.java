@@ -40,7 +40,7 @@ class MergedFilesTest {
     }
 
     @Test
-    void removedFilesAreGoneAndAddedFilesAreThere() {
+    void removalsAndAdditionsAreApplied() {
         MergedFiles merged = MergedFiles.of(
                 files("a.yaml=a", "b.yaml=b"),
                 files("b.yaml=b", "d.yaml=d"),
@@ -60,7 +60,7 @@ class MergedFilesTest {
     }
 
     @Test
-    void twoFilesThatSwapTheirNamesAreBothThere() {
+    void filesThatSwapNamesAreBothKept() {
         MergedFiles merged = MergedFiles.of(
                 files("a.yaml=1", "b.yaml=2"),
                 files("a.yaml=2", "b.yaml=1"),

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Pull requests in a real repository; the forge is a list of them that records what is written. */
+/** Tests planning against a real repository, with a fake Git provider that records writes. */
 @Tag("integration")
 class PullRequestPlansTest {
     @TempDir
@@ -164,7 +164,7 @@ class PullRequestPlansTest {
     }
 
     @Test
-    void newEnsembleIsPlannedAndUnchangedOnesAreLeftOut() throws Exception {
+    void newEnsembleIsPlannedAndUnchangedOnesAreOmitted() throws Exception {
         PullRequest pullRequest = open(1, false, "clusters/kafka.yaml", yaml("kafka"));
 
         assertThat(update(plans(false))).isFalse();
@@ -174,7 +174,7 @@ class PullRequestPlansTest {
     }
 
     @Test
-    void pullRequestThatOnlyMakesAPatchOfAFileFails() throws Exception {
+    void pullRequestThatTurnsASpecIntoAPatchFails() throws Exception {
         PullRequest inside = open(1, false, "clusters/Kustomization", "patches: [{path: other.yaml}]");
         PullRequest above = open(2, false, "kustomization.yaml", "patches: [{path: clusters/other.yaml}]");
         PullRequest unrelated = open(3, false, "kustomization.yaml", "patches: [{path: app.yaml}]");
@@ -208,9 +208,9 @@ class PullRequestPlansTest {
         assertThat(forge.statuses.get(head).description()).startsWith("Plan: 1 ensemble created");
     }
 
-    /** The status may be required: without one, nobody could merge it. */
+    /** The status may be required for merging, so even an unplanned pull request gets one. */
     @Test
-    void pullRequestOfAForkIsPlannedOnlyIfTheSourceSaysSo() throws Exception {
+    void forkIsPlannedOnlyIfEnabled() throws Exception {
         PullRequest fork = open(1, true, "clusters/kafka.yaml", yaml("kafka"));
 
         update(plans(false));
@@ -224,7 +224,7 @@ class PullRequestPlansTest {
         assertThat(forge.statuses.get(fork.head()).description()).startsWith("Plan: ");
     }
 
-    /** Otherwise anybody could replace a failure, by a pull request with the same commit from a fork. */
+    /** Otherwise anyone could overwrite a failure by opening a pull request with the same commit from a fork. */
     @Test
     void forkDoesNotReplaceTheStatusOfAPlannedPullRequest() throws Exception {
         PullRequest own = open(1, false, "clusters/kafka.yaml", "kind: ZooKeeperEnsemble\nspec: {voters: many}\n");
@@ -238,7 +238,7 @@ class PullRequestPlansTest {
     }
 
     @Test
-    void groupOfAMergeQueueGetsTheStatusOfItsPlan() throws Exception {
+    void mergeGroupGetsTheStatusOfItsPlan() throws Exception {
         String same = repo.write("readme.md", "Hello").commit("group-1", "Merge 1", true);
         String changed = repo.write("clusters/kafka.yaml", yaml("kafka")).commit("group-2", "Merge 1 and 2", true);
         forge.mergeGroups.addAll(List.of(changed, same));
@@ -267,7 +267,7 @@ class PullRequestPlansTest {
     }
 
     @Test
-    void fileOutsideOfTheDirectoryNeedsNoComment() throws Exception {
+    void fileOutsideTheDirectoryNeedsNoComment() throws Exception {
         PullRequest pullRequest = open(1, false, "elsewhere/kafka.yaml", yaml("kafka"));
 
         update(plans(false));
@@ -278,7 +278,7 @@ class PullRequestPlansTest {
     }
 
     @Test
-    void boundedNumberIsPlannedAtATimeAndAllInTurn() throws Exception {
+    void plansAreBatchedAndEveryPullRequestGetsATurn() throws Exception {
         for (int number = 1; number <= 25; number++) {
             open(number, false, "clusters/kafka.yaml", yaml("kafka-" + number));
         }
@@ -286,7 +286,7 @@ class PullRequestPlansTest {
 
         assertThat(update(plans)).isTrue();
         assertThat(forge.comments).hasSize(10);
-        // A pull request that moves all the time does not keep the others from their turn
+        // A pull request that changes constantly does not starve the others.
         forge.open.remove(0);
         open(1, false, "clusters/kafka.yaml", yaml("moved"));
         assertThat(update(plans)).isTrue();
@@ -324,7 +324,7 @@ class PullRequestPlansTest {
 
         assertThat(forge.statuses.get(missing).description()).startsWith("not planned: ");
 
-        // When the head can be read later, as after an outage of Git, then it is planned
+        // When the head becomes readable, as after a Git outage, then it is planned
         forge.changes.put(1, List.of());
         update(plans);
         assertThat(forge.statuses.get(missing).description()).startsWith("not planned: ");
@@ -334,7 +334,7 @@ class PullRequestPlansTest {
     }
 
     @Test
-    void requestThatTheForgeRefusesDoesNotStopTheOthers() throws Exception {
+    void requestThatTheProviderRejectsDoesNotStopTheOthers() throws Exception {
         PullRequest refused = open(1, false, "clusters/kafka.yaml", yaml("kafka"));
         forge.failure = Optional.of(new ForgeFailedException(Kind.REQUEST, "too many files", "Divide it."));
 

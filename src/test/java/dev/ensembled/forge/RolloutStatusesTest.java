@@ -56,7 +56,7 @@ class RolloutStatusesTest {
     private String commit = FIRST;
     private String stored = FIRST;
 
-    /** Records what is written. */
+    /** Records the writes. */
     private final class Recorder implements Forge {
         @Override
         public List<PullRequest> openPullRequests(String branch) {
@@ -81,7 +81,7 @@ class RolloutStatusesTest {
         }
     }
 
-    /** Returns what is written for the current state. */
+    /** Runs an update, and returns the statuses that it wrote. */
     private List<String> update() throws Exception {
         written.clear();
         GitState state = new GitState(
@@ -113,7 +113,7 @@ class RolloutStatusesTest {
         sources.put(id, new SourceStatus(commitId, id.name() + ".yaml", "Synced", null));
     }
 
-    /** The last result of an ensemble, for the spec of its source. */
+    /** Sets an ensemble's latest result for its current spec. */
     private void result(EnsembleId id, RolloutStatus rollout, String... conditions) {
         MemberStatus[] members = IntStream.rangeClosed(1, 3)
                 .mapToObj(member -> new MemberStatus(member, "m" + member, "follower", null, null, true, null))
@@ -159,7 +159,7 @@ class RolloutStatusesTest {
     }
 
     @Test
-    void rollIsPendingWithItsGateAndThenSuccessful() throws Exception {
+    void rolloutIsPendingWithItsGateAndThenSucceeds() throws Exception {
         source(KAFKA, FIRST);
         assertThat(update()).containsExactly("1 PENDING streaming/kafka: not reconciled yet");
         result(KAFKA, gate("budget", "zk-budget allows no disruption", 1), "Reconciling");
@@ -203,7 +203,7 @@ class RolloutStatusesTest {
         assertThat(update()).isEmpty();
     }
 
-    /** As after a restart: nothing is remembered of the earlier commit. */
+    /** Simulates a restart, after which nothing is remembered about the earlier commit. */
     @Test
     void rolloutOfAnEarlierCommitIsContinued() throws Exception {
         source(KAFKA, FIRST);
@@ -223,7 +223,7 @@ class RolloutStatusesTest {
     }
 
     @Test
-    void textThatChangesOftenIsWrittenSeldom() throws Exception {
+    void frequentlyChangingTextIsThrottled() throws Exception {
         source(KAFKA, FIRST);
         result(KAFKA, gate("settle", "1 s", 2), "Reconciling");
         assertThat(update()).hasSize(1);
@@ -234,10 +234,10 @@ class RolloutStatusesTest {
         assertThat(update()).hasSize(1);
     }
 
-    /** GitHub takes 1,000 statuses of a commit in a context, and the last one counts. */
+    /** GitHub allows 1,000 statuses per commit and context, and only the last one is shown. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void longRolloutLeavesStatusesForItsEnd(boolean stalls) throws Exception {
+    void longRolloutReservesWritesForItsFinalStatus(boolean stalls) throws Exception {
         source(KAFKA, FIRST);
         int writes = 0;
         for (int second = 0; second < 5_000; second++) {

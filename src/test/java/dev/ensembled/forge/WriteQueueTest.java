@@ -29,14 +29,14 @@ class WriteQueueTest {
         }));
     }
 
-    /** Sends all that is due; returns the last refusal. */
+    /** Sends all due writes, and returns the last rejection. */
     private Optional<ForgeFailedException> send() throws ForgeFailedException {
-        Optional<ForgeFailedException> refusal = Optional.empty();
+        Optional<ForgeFailedException> rejection = Optional.empty();
         while (queue.isDue()) {
-            refusal = queue.send(null);
+            rejection = queue.send(null);
             clock.advance(Duration.ofSeconds(9));
         }
-        return refusal;
+        return rejection;
     }
 
     @Test
@@ -51,7 +51,7 @@ class WriteQueueTest {
     }
 
     @Test
-    void contentThatIsThereIsNotSentAgain() throws Exception {
+    void unchangedContentIsNotSentAgain() throws Exception {
         put("status a", "success");
         send();
         put("status a", "failure");
@@ -81,7 +81,7 @@ class WriteQueueTest {
     }
 
     @Test
-    void refusedContentIsDroppedAndOtherContentSent() throws Exception {
+    void rejectedContentIsDroppedAndOtherContentSent() throws Exception {
         failure = Kind.REQUEST;
         put("comment", "too long");
         assertThat(send()).get().extracting(ForgeFailedException::kind).isEqualTo(Kind.REQUEST);
@@ -93,9 +93,11 @@ class WriteQueueTest {
         assertThat(sent).containsExactly("status a success");
     }
 
-    /** GitHub answers 404 while a token has no access, and a lost status would leave its commit pending for ever. */
+    /**
+     * GitHub responds with 404 while a token has no access, and a lost status would leave its commit pending forever.
+     */
     @Test
-    void writeWithoutAccessIsRepeatedForDaysWhileOthersAreSent() throws Exception {
+    void writeWithoutAccessIsRetriedForDaysWhileOthersAreSent() throws Exception {
         failure = Kind.MISSING;
         put("status a", "success");
         assertThat(send()).get().extracting(ForgeFailedException::kind).isEqualTo(Kind.MISSING);
@@ -104,7 +106,7 @@ class WriteQueueTest {
         send();
         assertThat(sent).containsExactly("status b success");
         assertThat(queue.untried()).isZero();
-        assertThat(queue.refusal()).as("shown as long as the write waits").isPresent();
+        assertThat(queue.rejection()).as("shown as long as the write waits").isPresent();
 
         failure = Kind.MISSING;
         int requests = 0;
@@ -123,7 +125,7 @@ class WriteQueueTest {
     }
 
     @Test
-    void otherContentForAPlaceWithoutAccessWaitsAsLong() throws Exception {
+    void newContentKeepsTheBackoff() throws Exception {
         failure = Kind.MISSING;
         put("status a", "1 of 3");
         send();
@@ -137,7 +139,7 @@ class WriteQueueTest {
     }
 
     @Test
-    void writeThatNeverSucceedsIsGivenUp() throws Exception {
+    void writeThatNeverSucceedsIsEventuallyDropped() throws Exception {
         failure = Kind.MISSING;
         put("status a", "success");
         for (int attempt = 0; attempt < 7 * 24 * 6; attempt++) {
@@ -146,16 +148,16 @@ class WriteQueueTest {
         }
 
         assertThat(queue.size()).isZero();
-        // It was not written, so that it may be tried again
+        // The content was never written, so it can be queued again.
         failure = null;
         put("status a", "success");
         send();
         assertThat(sent).containsExactly("status a success");
     }
 
-    /** The limit of GitHub. */
+    /** GitHub's rate limit. */
     @Test
-    void fiveHundredWritesAreSentInAnHourAtMost() throws Exception {
+    void atMostFiveHundredWritesAreSentPerHour() throws Exception {
         for (int i = 0; i < 900; i++) {
             put("status " + i, "success");
         }

@@ -8,7 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What events and bodies ask for, for a source that follows {@code refs/heads/main}. */
+/** Tests the classification of deliveries for a source that follows {@code refs/heads/main}. */
 class DeliveryKindTest {
 
     @ParameterizedTest(name = "{0} {1} {2}")
@@ -47,7 +47,7 @@ class DeliveryKindTest {
                 "BITBUCKET | X-Event-Key | pullrequest:created | {} | OTHER_EVENT",
                 "GENERIC | X-Ensembled-Event | push | {`ref`:`refs/heads/main`} | FETCH",
                 "GENERIC | X-Ensembled-Event | ping | {} | PING",
-                // Without a name of the event, or with a body that says nothing: perhaps a push
+                // Without an event name or a conclusive body, it may be a push
                 "GENERIC | X-None | x | {} | FETCH",
                 "GENERIC | X-None | x | {`ref`:`refs/heads/other`} | OTHER_REF",
                 "GITHUB | X-GitHub-Event | push | no JSON | FETCH",

@@ -18,7 +18,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
 
-/** A real Git source that would fetch only every ten minutes, and the real listener that makes it fetch at once. */
+/** A real Git source with a ten-minute interval, and a real webhook listener that triggers its fetches. */
 final class FollowedRepository implements AutoCloseable {
     static final String SECRET = "a secret of the hook";
 
@@ -70,12 +70,12 @@ final class FollowedRepository implements AutoCloseable {
         return source.state();
     }
 
-    /** The id of the commit that was read last; empty before the first one. */
+    /** The id of the last commit read; empty before the first. */
     String commit() {
         return state().commit().map(GitState.Commit::id).orElse("");
     }
 
-    /** When the last hint was given, as {@link System#nanoTime}. */
+    /** The {@link System#nanoTime} of the last hint. */
     long hintedAt() {
         return hintedAt;
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Pushes to a real forge (Gitea) that sends signed webhooks to the listener, and the real Git source behind it. */
+/** Pushes to a real Gitea, which sends signed webhooks to the listener and its Git source. */
 @EnabledIfEnvironmentVariable(named = Forge.SCRIPT, matches = ".+")
 class ForgeWebhookIT {
     private static final int PUSHES = 20;
@@ -26,7 +26,7 @@ class ForgeWebhookIT {
     static Path directory;
 
     @Test
-    void pushToTheForgeIsFetchedAtOnce() throws Exception {
+    void pushToTheProviderIsFetchedImmediately() throws Exception {
         try (Forge forge = Forge.start(directory.resolve("forge"), "127.0.0.1")) {
             forge.createRepository("config");
             try (FollowedRepository followed = new FollowedRepository(forge.cloneUrl("config"), directory)) {
@@ -36,7 +36,7 @@ class ForgeWebhookIT {
                 Path clone = directory.resolve("clone");
                 git(directory, "clone", "--quiet", forge.pushUrl("config"), clone.toString());
 
-                // A push to the followed branch is fetched, whose source would fetch only after ten minutes
+                // A push to the followed branch is fetched long before the ten-minute interval
                 List<Latency> times = new ArrayList<>();
                 for (int i = 0; i < PUSHES; i++) {
                     times.add(pushAndAwait(followed, clone));
@@ -44,17 +44,17 @@ class ForgeWebhookIT {
                 }
                 report(times);
 
-                // A push to another branch is not
+                // A push to a different branch is ignored
                 long before = followed.hintedAt();
                 git(clone, "push", "--quiet", "origin", "HEAD:refs/heads/other");
                 Thread.sleep(2_000);
                 assertThat(followed.hintedAt()).isEqualTo(before);
-                // The forge's own button for a test sends a push of the default branch
+                // Gitea's test button sends a push event for the default branch
                 forge.call(
                         "POST", "repos/admin/config/hooks/" + hook + "/tests", new ObjectMapper().createObjectNode());
                 await().atMost(TIMEOUT).until(() -> followed.hintedAt() != before);
 
-                // And a webhook with another secret requests nothing
+                // A webhook with the wrong secret triggers nothing
                 forge.call("DELETE", "repos/admin/config/hooks/" + hook, new ObjectMapper().createObjectNode());
                 forge.createWebhook("config", target, "another secret than that one", "push");
                 long last = followed.hintedAt();
@@ -65,7 +65,7 @@ class ForgeWebhookIT {
         }
     }
 
-    /** In milliseconds, from the end of the push. */
+    /** In milliseconds since the push completed. */
     private record Latency(long toDelivery, long toCommit) {}
 
     private static Latency pushAndAwait(FollowedRepository followed, Path clone) {

@@ -6,7 +6,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/** HMAC as RFC 2104 defines it, from a digest alone: independent of the implementation under test. */
+/** An RFC 2104 HMAC built on a plain digest, so that it is independent of the implementation under test. */
 final class Hmac {
     private static final int BLOCK = 64;
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** From a delivery to the fetch, and what a recorded delivery can do when it is sent again. */
+/** Tests the path from a delivery to a fetch, and the effect of replaying a delivery. */
 @Timeout(120)
 @Tag("integration")
 class ReplayTest {
@@ -46,7 +46,7 @@ class ReplayTest {
                 // Then it is fetched
                 await().until(() -> followed.commit().equals(second));
 
-                // When the same delivery is sent again and again
+                // When the same delivery is replayed many times
                 int packs = server.packs();
                 Instant begin = Instant.now();
                 Set<Optional<Instant>> fetches = new HashSet<>();

@@ -16,21 +16,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which deliveries are trusted: the forms that the providers document, and what an attacker may send instead. */
+/** Tests which deliveries are trusted: the documented formats of each provider, and forgeries. */
 class VerificationTest {
     private static final String SECRET = "It's a Secret to Everybody";
     private static final String BODY = "Hello, World!";
     private static final String MAC = "757107ea0eb2509fc211221cce984b8a37570b6d7586c22c46f4379c8b043e17";
     private static final Instant NOW = Instant.ofEpochSecond(1_614_265_330);
 
-    /** A vector that GitHub's documentation publishes. */
+    /** The test vector from GitHub's documentation. */
     @Test
     void verifiesGitHubsPublishedExample() {
         assertThat(verified(Map.of("X-Hub-Signature-256", "sha256=" + MAC), BODY, SECRET))
                 .contains(Provider.GITHUB);
     }
 
-    /** The vector of the specification that GitLab's signing tokens follow. */
+    /** The test vector from the Standard Webhooks specification, which GitLab's signing tokens follow. */
     @Test
     void verifiesThePublishedExampleOfStandardWebhooks() {
         Map<String, String> headers = Map.of(
@@ -86,20 +86,20 @@ class VerificationTest {
                 "sha512=" + MAC,
                 "none=",
             })
-    void refusesEverythingElseThanTheSignature(String value) {
+    void rejectsAnythingButTheExactSignature(String value) {
         assertThat(verified(Map.of("X-Hub-Signature-256", value), BODY, SECRET)).isEmpty();
         assertThat(verified(Map.of("X-Hub-Signature", value), BODY, SECRET)).isEmpty();
     }
 
     @Test
-    void refusesSha1EvenIfItIsCorrect() {
+    void rejectsSha1EvenIfItIsCorrect() {
         String sha1 = "sha1=" + Hmac.hex("SHA-1", SECRET, BODY.getBytes(StandardCharsets.UTF_8));
 
         assertThat(verified(Map.of("X-Hub-Signature", sha1), BODY, SECRET)).isEmpty();
     }
 
     @Test
-    void deliveryWithoutASignatureIsToldWhichHeadersAreExpected() {
+    void unsignedDeliveryGetsTheListOfExpectedHeaders() {
         Verification verification = verify(Map.of("X-GitHub-Event", List.of("push")), BODY, NOW, SECRET);
 
         assertThat(verification.provider()).isEmpty();
@@ -107,7 +107,7 @@ class VerificationTest {
     }
 
     @Test
-    void refusesTwoSignaturesInTheSameHeader() {
+    void rejectsTwoSignaturesInTheSameHeader() {
         List<String> both = List.of("sha256=" + MAC, "sha256=" + MAC);
 
         assertThat(verify(Map.of("X-Hub-Signature-256", both), BODY, NOW, SECRET)
@@ -117,7 +117,7 @@ class VerificationTest {
 
     /** Gitea sends all of these. */
     @Test
-    void headersOfGiteaAreVerifiedAsGiteas() {
+    void giteaHeadersAreVerifiedAsGitea() {
         Map<String, String> all = new LinkedHashMap<>();
         all.put("X-Hub-Signature", "sha1=" + Hmac.hex("SHA-1", SECRET, BODY.getBytes(StandardCharsets.UTF_8)));
         all.put("X-Hub-Signature-256", "sha256=" + MAC);
@@ -170,7 +170,7 @@ class VerificationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "1614265330x", "99999999999999999999", "-9223372036854775808"})
-    void malformedTimeIsRefused(String time) {
+    void malformedTimeIsRejected(String time) {
         String secret = "whsec_" + Base64.getEncoder().encodeToString("0123456789abcdef".getBytes(UTF_8));
         String mac = Base64.getEncoder()
                 .encodeToString(Hmac.of(
@@ -182,7 +182,7 @@ class VerificationTest {
     }
 
     @Test
-    void standardSignatureNeedsASigningTokenOfUsefulLength() {
+    void standardSignatureNeedsALongEnoughSigningToken() {
         Map<String, String> headers =
                 new LinkedHashMap<>(Map.of("webhook-id", "id", "webhook-timestamp", "1614265330"));
         byte[] message = ("id.1614265330." + BODY).getBytes(UTF_8);
@@ -202,7 +202,7 @@ class VerificationTest {
         "'sixteen letters!\nfifteen letters',   the secret in line 2 has less than 16 characters",
         "'sixteen letters!\nsixteen letters?\nsixteen letters.', it has 3 lines",
     })
-    void secretThatIsNoneIsRefusedWithoutBeingShown(String content, String expected) {
+    void invalidSecretIsRejectedWithoutBeingShown(String content, String expected) {
         assertThatThrownBy(() -> Secret.parse(content))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(expected)

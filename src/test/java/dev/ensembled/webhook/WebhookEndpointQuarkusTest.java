@@ -22,7 +22,7 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The whole daemon with a port for webhooks, beside the one for the page and health. */
+/** Tests the whole daemon with a webhook port in addition to the port for the web UI and health checks. */
 @QuarkusTest
 @TestProfile(LaptopProfile.class)
 @Tag("integration")
@@ -60,7 +60,7 @@ class WebhookEndpointQuarkusTest {
     }
 
     @Test
-    void onlyWebhooksAreServedAtTheirPortAndNowhereElse() throws Exception {
+    void webhookPortServesOnlyWebhooksAndNoOtherPortDoes() throws Exception {
         for (String path : new String[] {"/", "/page.css", "/api/ensembles", "/q/health", "/q/health/live"}) {
             assertThat(status(HttpRequest.newBuilder(uri(port, path)))).isIn(200, 503);
             assertThat(status(HttpRequest.newBuilder(uri(webhookPort, path)))).isEqualTo(404);

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Deliveries of webhooks: lines with headers, an empty line, and the body. A delivery is verified only if its header has the
- * signature of the body or the token; any body of a verified delivery leads to a hint.
+ * Fuzzes webhook deliveries. The input is header lines, an empty line, and the body. A delivery may be verified only if
+ * it has the body's signature or the token, and any verified body must be classified without an error.
  */
 public final class WebhookFuzz {
     private static final String SECRET = "a secret of the webhook";
@@ -43,7 +43,7 @@ public final class WebhookFuzz {
         }
     }
 
-    /** As it is sent by forges that know the secret. */
+    /** Checks the body with a valid signature, as a provider that knows the secret would send it. */
     private static void signed(byte[] body) {
         Delivery delivery =
                 new Delivery(Map.of("X-Hub-Signature-256", List.of("sha256=" + Hmac.sha256(SECRET, body))), body);
@@ -81,7 +81,7 @@ public final class WebhookFuzz {
             require(!Secret.parse(file).isEmpty(), "no secret, and no error");
         } catch (IllegalArgumentException e) {
             file.lines()
-                    .filter(line -> line.strip().length() >= Secret.SHORTEST)
+                    .filter(line -> line.strip().length() >= Secret.MIN_LENGTH)
                     .forEach(line -> require(!e.getMessage().contains(line.strip()), "the error has the secret"));
         }
     }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What senders get from the real listener, over sockets: forges, and clients that want to harm it. */
+/** Tests the real listener over sockets, with both legitimate and hostile senders. */
 @Timeout(60)
 class WebhookListenerTest {
     private static final Vertx VERTX = Vertx.vertx();
@@ -92,7 +92,7 @@ class WebhookListenerTest {
     }
 
     @Test
-    void pushOfAnotherBranchAndAPingRequestNone() throws Exception {
+    void pingAndPushToAnotherBranchTriggerNoFetch() throws Exception {
         assertThat(send(signed("{\"ref\":\"refs/heads/other\"}")))
                 .startsWith("HTTP/1.1 202 ")
                 .contains("does not follow");
@@ -104,7 +104,7 @@ class WebhookListenerTest {
     }
 
     @Test
-    void everyAnswerIsShortJsonAndClosesTheConnection() throws Exception {
+    void everyResponseIsShortJsonAndClosesTheConnection() throws Exception {
         for (String request :
                 List.of(signed("{}"), "GET / HTTP/1.1\r\nHost: x\r\n\r\n", post("/hooks/default", "{}"))) {
             String answer = send(request);
@@ -155,7 +155,7 @@ class WebhookListenerTest {
     }
 
     @Test
-    void wrongSignatureIsRefused() throws Exception {
+    void wrongSignatureIsRejected() throws Exception {
         assertThat(send(signed("{}").replace("{}", "[]")))
                 .startsWith("HTTP/1.1 401 ")
                 .contains("does not match")
@@ -165,7 +165,7 @@ class WebhookListenerTest {
     }
 
     @Test
-    void withoutASecretEveryDeliveryIsRefusedAndANewSecretNeedsNoRestart() throws Exception {
+    void withoutASecretEveryDeliveryIsRejectedAndANewSecretNeedsNoRestart() throws Exception {
         String request = signed("{}");
         for (String content : List.of("", "\n", "too short")) {
             Files.writeString(secretFile(), content);
@@ -182,16 +182,16 @@ class WebhookListenerTest {
     }
 
     @Test
-    void bodyOfTheLargestSizeIsReadAndOneByteMoreIsNot() throws Exception {
+    void bodySizeLimitIsExact() throws Exception {
         assertThat(send(signed("x".repeat(LIMITS.body())))).startsWith("HTTP/1.1 202 ");
         assertThat(send(signed("x".repeat(LIMITS.body() + 1)))).startsWith("HTTP/1.1 413 ");
-        // In chunks, whose sum is not announced
+        // Chunked, so the length is not declared
         assertThat(send(chunked("x".repeat(LIMITS.body())))).startsWith("HTTP/1.1 202 ");
         assertThat(send(chunked("x".repeat(LIMITS.body() + 1)))).startsWith("HTTP/1.1 413 ");
         assertThat(fetches).hasValue(2);
     }
 
-    /** GitLab sends the secret itself, and disables a webhook whose deliveries are refused. */
+    /** GitLab sends the secret itself, and disables a webhook whose deliveries are rejected. */
     @Test
     void largeDeliveryWithTheSecretIsAPush() throws Exception {
         String large = "x".repeat(LIMITS.body() + 1);
@@ -204,7 +204,7 @@ class WebhookListenerTest {
     }
 
     @Test
-    void announcedBodyOverTheLimitIsRefusedBeforeItIsSent() throws Exception {
+    void announcedBodyOverTheLimitIsRejectedBeforeItIsSent() throws Exception {
         assertThat(send("POST /hooks/default HTTP/1.1\r\nHost: x\r\nContent-Length: 99999999999\r\n\r\n"))
                 .startsWith("HTTP/1.1 413 ");
         assertThat(
@@ -218,7 +218,7 @@ class WebhookListenerTest {
     }
 
     @Test
-    void bodiesTogetherAreLimited() throws Exception {
+    void totalSizeOfBodiesIsLimited() throws Exception {
         List<Socket> slow = new ArrayList<>();
         try {
             for (int i = 0; i < 5; i++) {
@@ -244,7 +244,7 @@ class WebhookListenerTest {
     }
 
     @Test
-    void slowRequestsEndAtTheDeadlineHoweverTheyTrickle() throws Exception {
+    void slowRequestsAreClosedAtTheDeadline() throws Exception {
         List<Socket> slow = new ArrayList<>();
         for (String start : List.of(
                 "",
@@ -261,7 +261,7 @@ class WebhookListenerTest {
         // Other senders are served meanwhile
         assertThat(send(signed("{}"))).startsWith("HTTP/1.1 202 ");
         for (Socket socket : slow) {
-            // An end of the connection, and neither an answer nor the timeout of this test
+            // The connection is closed without a response, before the test times out
             assertThat(readAll(socket)).isEmpty();
             socket.close();
         }
@@ -276,7 +276,7 @@ class WebhookListenerTest {
                 socket.getOutputStream().flush();
             }
         } catch (IOException | InterruptedException e) {
-            // the server or the test has closed the connection
+            // The server or the test closed the connection.
         }
     }
 
@@ -297,7 +297,7 @@ class WebhookListenerTest {
     }
 
     @Test
-    void headersAndLineAreLimited() throws Exception {
+    void headersAndRequestLineAreLimited() throws Exception {
         assertThat(send(signed("{}", "X-Large: " + "x".repeat(9_000)))).contains(" 431 ");
         assertThat(send("POST /hooks/" + "x".repeat(3_000) + " HTTP/1.1\r\nHost: x\r\n\r\n"))
                 .contains(" 414 ");
@@ -312,7 +312,7 @@ class WebhookListenerTest {
     void verifiedDeliveriesAreLimitedPerSource() throws Exception {
         restart(new Limits(1_000, 5_000, 20, Duration.ofSeconds(2), UNLIMITED, new Rate(3, Duration.ofMinutes(1))));
 
-        // Requests of others do not use up the rate
+        // Unverified requests do not count toward the limit
         for (int i = 0; i < 10; i++) {
             assertThat(send(post("/hooks/default", "{}"))).startsWith("HTTP/1.1 401 ");
         }
@@ -331,7 +331,7 @@ class WebhookListenerTest {
             assertThat(send(post("/hooks/default", "{}"))).startsWith("HTTP/1.1 401 ");
         }
         assertThat(send(signed("{}"))).startsWith("HTTP/1.1 429 ").containsPattern("Retry-After: [1-9]");
-        // A sender at another address is served
+        // A sender at a different address is served
         assertThat(send(InetAddress.getByName("127.0.0.2"), signed("{}"))).startsWith("HTTP/1.1 202 ");
     }
 
@@ -382,7 +382,7 @@ class WebhookListenerTest {
         return send(InetAddress.getLoopbackAddress(), request);
     }
 
-    /** By hand, since clients of the JDK repair what is malformed; returns everything until the server closes. */
+    /** Uses a raw socket, because the JDK's clients repair malformed requests. Reads until the server closes. */
     private String send(InetAddress from, String request) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port, from, 0)) {
             socket.setSoTimeout(20_000);

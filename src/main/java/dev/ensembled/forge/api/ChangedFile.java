@@ -8,9 +8,9 @@ import java.util.Optional;
 /**
  * A file that a pull request adds, changes, removes or renames.
  *
- * @param path in the head of the pull request; for a removed file, its path before
- * @param removed whether the head does not have the file
- * @param previousPath the path before, if the file was renamed
+ * @param path the path in the pull request's head; for a removed file, its old path
+ * @param removed whether the file is absent from the head
+ * @param previousPath the old path, if the file was renamed
  */
 public record ChangedFile(String path, boolean removed, Optional<String> previousPath) {
     public ChangedFile {
@@ -19,16 +19,16 @@ public record ChangedFile(String path, boolean removed, Optional<String> previou
     }
 
     /**
-     * Returns a list of changed files.
+     * Returns the list after checking its length.
      *
-     * @throws ForgeFailedException if it is too long to be complete
+     * @throws ForgeFailedException if the list exceeds the limit, and so may be incomplete
      */
     public static List<ChangedFile> bounded(List<ChangedFile> files) throws ForgeFailedException {
         if (files.size() > Forge.MAX_CHANGED_FILES) {
             throw new ForgeFailedException(
                     Kind.REQUEST,
                     "The pull request changes more than " + Forge.MAX_CHANGED_FILES + " files",
-                    "Divide it into several pull requests, or use \"ensembled plan\" in a clone.");
+                    "Split it into several pull requests, or use \"ensembled plan\" in a clone.");
         }
         return files;
     }

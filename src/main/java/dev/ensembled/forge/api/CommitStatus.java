@@ -4,21 +4,21 @@ import dev.ensembled.reconciler.spec.model.SafeText;
 import java.util.Objects;
 
 /**
- * A status of a commit.
+ * A commit status.
  *
- * @param context its name among the statuses of the commit, such as {@code ensembled/plan}
- * @param description one line for people, of at most {@link #MAX_DESCRIPTION} characters
+ * @param context the name of the status, such as {@code ensembled/plan}
+ * @param description one human-readable line of at most {@link #MAX_DESCRIPTION} characters
  */
 public record CommitStatus(String context, State state, String description) {
-    /** GitHub refuses a longer description. */
+    /** GitHub rejects a longer description. */
     public static final int MAX_DESCRIPTION = 140;
 
-    /** The states that all forges have, under these or similar names. */
+    /** The states that all Git providers support, under these or similar names. */
     public enum State {
         PENDING,
         SUCCESS,
         FAILURE,
-        /** No result is expected any more, since a later commit has taken the place of this one. */
+        /** No result will come, because a later commit superseded this one. */
         CANCELED
     }
 

@@ -4,66 +4,64 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One repository on a forge, where changes are reviewed. Each call sends requests and blocks until they are answered or
- * their timeout passes. Not thread-safe: one thread calls it.
+ * A repository on a Git provider, such as GitHub. Each call blocks until its requests complete or time out. Not
+ * thread-safe.
  */
 public interface Forge {
-    /** The largest number of open pull requests that are listed. */
+    /** The maximum number of open pull requests that are listed. */
     int MAX_PULL_REQUESTS = 1_000;
 
-    /** The largest number of changed files that are listed. */
+    /** The maximum number of changed files that are listed. */
     int MAX_CHANGED_FILES = 3_000;
 
     /**
-     * Returns the open pull requests into a branch, the most recently updated first, at most {@link #MAX_PULL_REQUESTS}.
+     * Returns up to {@link #MAX_PULL_REQUESTS} open pull requests that target a branch, most recently updated first.
      *
-     * @throws ForgeFailedException if the forge cannot be reached or refuses the request
+     * @throws ForgeFailedException if the provider is unreachable or rejects the request
      */
     List<PullRequest> openPullRequests(String branch) throws ForgeFailedException;
 
     /**
-     * Returns the commits that a merge queue has made for a branch: what the branch will be if the required statuses of that
-     * commit succeed.
+     * Returns the commits that a merge queue has created for a branch. The branch advances to such a commit once its
+     * required statuses succeed.
      *
-     * @throws ForgeFailedException if the forge cannot be reached or refuses the request
+     * @throws ForgeFailedException if the provider is unreachable or rejects the request
      */
     default List<String> mergeGroups(String branch) throws ForgeFailedException {
         return List.of();
     }
 
     /**
-     * Returns the files that a pull request changes, compared with the commit from which it branched off.
+     * Returns the files that a pull request changes, relative to its merge base.
      *
-     * @throws ForgeFailedException if the forge cannot be reached or refuses the request, or if there are more than {@link
-     *     #MAX_CHANGED_FILES}
+     * @throws ForgeFailedException if the provider is unreachable or rejects the request, or if there are more than
+     *     {@link #MAX_CHANGED_FILES}
      */
     List<ChangedFile> changedFiles(PullRequest pullRequest) throws ForgeFailedException;
 
     /**
-     * Writes the comment of ensembled on a pull request: it updates the comment that it wrote before, or creates
-     * one. It
-     * never changes a comment of another author.
+     * Creates or updates ensembled's comment on a pull request. Comments by other authors are never changed.
      *
-     * @param marker an HTML comment in the body by which the comment is found again
+     * @param marker an HTML comment in the body that identifies the comment
      * @param body Markdown that contains the marker
-     * @param create whether to create a comment if there is none
-     * @throws ForgeFailedException if the forge cannot be reached or refuses the request
+     * @param create whether to create the comment if it does not exist
+     * @throws ForgeFailedException if the provider is unreachable or rejects the request
      */
     void comment(PullRequest pullRequest, String marker, String body, boolean create) throws ForgeFailedException;
 
     /**
-     * Sets the status of a commit in a context; it replaces the status of the same context.
+     * Sets a commit status, replacing any status with the same context.
      *
      * @param commit the full id
-     * @param branch the branch or tag of this repository because of which the commit has the status, if there is one
-     * @throws ForgeFailedException if the forge cannot be reached or refuses the request
+     * @param branch the branch or tag of this repository that the status is for, if any
+     * @throws ForgeFailedException if the provider is unreachable or rejects the request
      */
     void status(String commit, Optional<String> branch, CommitStatus status) throws ForgeFailedException;
 
     /**
-     * Sets the status of the last commit of a pull request.
+     * Sets the status of a pull request's head commit.
      *
-     * @throws ForgeFailedException if the forge cannot be reached or refuses the request
+     * @throws ForgeFailedException if the provider is unreachable or rejects the request
      */
     default void status(PullRequest pullRequest, CommitStatus status) throws ForgeFailedException {
         status(pullRequest.head(), pullRequest.branch(), status);

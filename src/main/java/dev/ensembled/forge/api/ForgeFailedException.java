@@ -5,24 +5,24 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A request to the forge failed. The message says what happened, and {@link #toDo} what a person can do. Both contain no
- * secret and have one line.
+ * A request to the Git provider failed. The message says what happened, and {@link #toDo} what the user can do. Both
+ * are single lines without secrets.
  */
 public final class ForgeFailedException extends Exception {
     private static final long serialVersionUID = 1;
 
     /** Whether the same request may succeed later. */
     public enum Kind {
-        /** The forge cannot be reached, is overloaded, or has a failure of its own. */
+        /** The provider is unreachable, overloaded, or has an internal error. */
         TRANSIENT,
-        /** The credentials are refused: it may succeed when they are replaced. */
+        /** The credentials were rejected. The request may succeed once they are replaced. */
         CREDENTIALS,
         /**
-         * The forge has nothing at this address, or hides it from credentials without access: GitHub answers the same in both
-         * cases. It may succeed when access is given again; other requests may succeed at once.
+         * The resource does not exist, or is hidden from these credentials; GitHub responds the same way in both cases.
+         * The request may succeed once access is restored, and other requests may succeed now.
          */
         MISSING,
-        /** The forge refuses the content of this request; other requests may succeed. */
+        /** The provider rejected the content of this request; other requests may succeed. */
         REQUEST
     }
 
@@ -49,7 +49,7 @@ public final class ForgeFailedException extends Exception {
         return toDo;
     }
 
-    /** How long the forge asks clients to wait before the next request. */
+    /** How long the provider asks clients to wait before the next request. */
     public Optional<Duration> retryAfter() {
         return retryAfter;
     }

@@ -5,12 +5,12 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * An open pull request; GitLab calls it a merge request.
+ * An open pull request, which GitLab calls a merge request.
  *
- * @param number by which people know it
+ * @param number the number that users see
  * @param head the full id of its last commit
- * @param branch of this repository, from which its commits come; empty if they were pushed by somebody who need not have the
- *     right to push a branch here: to a fork, or to a pull request itself
+ * @param branch the source branch in this repository; empty if the commits were pushed to a fork or directly to the
+ *     pull request, which needs no push permission here
  */
 public record PullRequest(int number, String head, Optional<String> branch) {
     private static final String COMMIT = "[0-9a-f]{40}";
@@ -25,9 +25,9 @@ public record PullRequest(int number, String head, Optional<String> branch) {
     }
 
     /**
-     * Returns a pull request as the forge describes it.
+     * Creates a pull request from the provider's data.
      *
-     * @throws ForgeFailedException if its last commit is not the id of a commit, or the id of a repository with SHA-256
+     * @throws ForgeFailedException if the head is not a valid commit id, or is a SHA-256 id
      */
     public static PullRequest of(int number, String head, Optional<String> branch) throws ForgeFailedException {
         if (head.matches(SHA256_COMMIT)) {
@@ -40,12 +40,12 @@ public record PullRequest(int number, String head, Optional<String> branch) {
             throw new ForgeFailedException(
                     Kind.TRANSIENT,
                     "The Git provider lists pull request " + number + " without the id of its last commit",
-                    "Check that the address is that of the Git provider's API.");
+                    "Check that the address points to the Git provider's API.");
         }
         return new PullRequest(number, head, branch);
     }
 
-    /** Whether its commits come from somebody who need not have the right to push a branch here. */
+    /** Whether the commits may come from someone without push permission on this repository. */
     public boolean fork() {
         return branch.isEmpty();
     }

@@ -1,2 +1,2 @@
-/** What ensembled asks of a forge: a port with an adapter for each product, and the values that cross it. */
+/** The interface to a Git provider, which each provider's adapter implements, and its value types. */
 package dev.ensembled.forge.api;

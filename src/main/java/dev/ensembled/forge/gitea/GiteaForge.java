@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A repository on Gitea or Forgejo, by the API of version 1. The token needs the scopes {@code write:repository}, for
- * statuses, {@code write:issue}, for comments, and {@code read:user}, to recognize its own comments.
+ * A repository on Gitea or Forgejo, accessed through API version 1. The token needs the scopes {@code write:repository}
+ * for statuses, {@code write:issue} for comments, and {@code read:user} to recognize its own comments.
  */
 public final class GiteaForge implements Forge {
     private static final String PAGE = "limit=50";
@@ -33,7 +33,7 @@ public final class GiteaForge implements Forge {
     /**
      * Creates the adapter.
      *
-     * @param repository its path, such as {@code owner/name}
+     * @param repository the repository path, such as {@code owner/name}
      */
     public GiteaForge(ForgeClient client, String repository) {
         this.client = client;
@@ -41,33 +41,34 @@ public final class GiteaForge implements Forge {
         this.comments = new IssueComments(client, this.repository, PAGE, CommentAuthor.user(client));
     }
 
-    /** The headers of each request. */
+    /** Returns the headers for each request. */
     public static RequestHeaders headers(ForgeToken token) {
         return () -> Map.of("Authorization", "token " + token.token());
     }
 
     @Override
     public List<PullRequest> openPullRequests(String branch) throws ForgeFailedException {
-        // A version that does not know this parameter lists the pull requests into all branches
+        // Versions without this parameter list the pull requests for all branches.
         String query = "base_branch=" + URLEncoder.encode(branch, StandardCharsets.UTF_8);
         String path = repository + "pulls?state=open&sort=recentupdate&" + query + "&" + PAGE;
         return client.list(
                 path,
                 MAX_PULL_REQUESTS,
-                each -> each.path("base").path("ref").asText().equals(branch)
-                        ? Optional.of(pullRequest(each))
+                item -> item.path("base").path("ref").asText().equals(branch)
+                        ? Optional.of(pullRequest(item))
                         : Optional.empty());
     }
 
     /**
-     * Whoever can read a repository can push to {@code refs/for/main}, and so make a pull request without a branch (AGit). It
-     * has the number of this repository, and its own ref as its head.
+     * Anyone with read access can push to {@code refs/for/main} to create a pull request without a branch (AGit). Its
+     * head has this repository's id, and the pull request's own ref instead of a branch.
      */
     private static PullRequest pullRequest(JsonNode json) throws ForgeFailedException {
         JsonNode head = json.path("head");
-        boolean own = head.path("repo_id").asLong()
+        boolean sameRepository = head.path("repo_id").asLong()
                 == json.path("base").path("repo_id").asLong();
-        Optional<String> branch = Optional.of(head.path("ref").asText()).filter(ref -> own && !ref.startsWith("refs/"));
+        Optional<String> branch =
+                Optional.of(head.path("ref").asText()).filter(ref -> sameRepository && !ref.startsWith("refs/"));
         return PullRequest.of(json.path("number").asInt(), head.path("sha").asText(), branch);
     }
 
@@ -104,7 +105,7 @@ public final class GiteaForge implements Forge {
     }
 
     private static String state(CommitStatus.State state) {
-        // Gitea's name for a result that is neither
+        // Gitea's state for neither success nor failure.
         return state == CommitStatus.State.CANCELED ? "warning" : state.name().toLowerCase(Locale.ROOT);
     }
 }

@@ -1,2 +1,2 @@
-/** The forges Gitea and Forgejo, whose APIs are the same in what is used here. */
+/** The adapter for Gitea and Forgejo, whose APIs are identical in the parts used here. */
 package dev.ensembled.forge.gitea;

@@ -21,18 +21,18 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The tokens of a GitHub App for one repository. Each is valid for an hour, for this repository and for the permissions that
- * are needed, whatever the App has otherwise. Not thread-safe.
+ * Obtains installation tokens for a GitHub App. Each token is valid for an hour, and is restricted to one repository
+ * and the required permissions, even if the App has more. Not thread-safe.
  */
 public final class AppCredentials implements RequestHeaders {
-    /** For the plan of a pull request. */
+    /** The permissions for planning pull requests. */
     public static final Map<String, String> PULL_REQUESTS =
             Map.of("pull_requests", "write", "statuses", "write", "contents", "read", "metadata", "read");
 
-    /** For a fetch with Git. */
+    /** The permissions for a Git fetch. */
     public static final Map<String, String> CONTENTS = Map.of("contents", "read", "metadata", "read");
 
-    private static final Duration BEFORE_EXPIRY = Duration.ofMinutes(5);
+    private static final Duration EXPIRY_MARGIN = Duration.ofMinutes(5);
 
     private final AppFiles files;
     private final String repository;
@@ -45,11 +45,11 @@ public final class AppCredentials implements RequestHeaders {
     private long appId;
 
     /**
-     * Creates credentials that are obtained when they are needed.
+     * Creates credentials that obtain a token on demand.
      *
-     * @param api the address of the API
-     * @param repository its path, {@code owner/name}
-     * @param permissions the only permissions of the tokens, by GitHub's names
+     * @param api the base URL of the API
+     * @param repository the repository path, {@code owner/name}
+     * @param permissions the permissions to restrict tokens to, using GitHub's names
      */
     public AppCredentials(
             AppFiles files,
@@ -74,40 +74,40 @@ public final class AppCredentials implements RequestHeaders {
         return GitHubForge.headers(token());
     }
 
-    /** Returns the token for requests that are sent now; Git sends it as the password of {@code x-access-token}. */
+    /** Returns a currently valid token. Git sends it as the password of the user {@code x-access-token}. */
     public String token() throws ForgeFailedException {
         Instant now = clock.instant();
-        if (cached.filter(token -> token.expires().minus(BEFORE_EXPIRY).isAfter(now))
+        if (cached.filter(token -> token.expires().minus(EXPIRY_MARGIN).isAfter(now))
                 .isEmpty()) {
-            cached = Optional.of(obtained());
+            cached = Optional.of(obtainToken());
         }
         return cached.get().value();
     }
 
     @Override
     public boolean renew() {
-        boolean refused = cached.isPresent();
+        boolean hadToken = cached.isPresent();
         cached = Optional.empty();
-        return refused;
+        return hadToken;
     }
 
-    /** The number of the App, by which its comments are recognized. */
+    /** Returns the App's numeric id, which identifies its comments. */
     long appId() throws ForgeFailedException {
         if (appId == 0) {
-            appId = explained(() -> client.get("app")).path("id").asLong();
+            appId = sendAsApp(() -> client.get("app")).path("id").asLong();
         }
         return appId;
     }
 
-    private Token obtained() throws ForgeFailedException {
+    private Token obtainToken() throws ForgeFailedException {
         String path = "app/installations/" + installation() + "/access_tokens";
-        JsonNode answer = explained(() -> issued(path));
-        String token = answer.path("token").asText();
+        JsonNode response = sendAsApp(() -> requestToken(path));
+        String token = response.path("token").asText();
         Redaction.learn("x-access-token", token);
-        // The files may be of another App now
+        // The files may belong to a different App now.
         appId = 0;
         try {
-            Instant expires = Instant.parse(answer.path("expires_at").asText());
+            Instant expires = Instant.parse(response.path("expires_at").asText());
             if (token.matches("[!-~]+")) {
                 return new Token(token, expires);
             }
@@ -117,26 +117,26 @@ public final class AppCredentials implements RequestHeaders {
         throw noToken(null);
     }
 
-    /** GitHub knows a repository that was renamed by its number here, and not by its former name. */
-    private JsonNode issued(String path) throws ForgeFailedException {
+    /** Requests a token. For a renamed repository, GitHub accepts only its id here, not its old name. */
+    private JsonNode requestToken(String path) throws ForgeFailedException {
         String name = repository.substring(repository.lastIndexOf('/') + 1);
         try {
             return client.send("POST", path, restriction(permissions, restricted -> restricted
                     .putArray("repositories")
                     .add(name)));
         } catch (ForgeFailedException e) {
-            long number = e.kind() == Kind.REQUEST ? number(path) : 0;
-            if (number == 0) {
+            long repositoryId = e.kind() == Kind.REQUEST ? repositoryId(path) : 0;
+            if (repositoryId == 0) {
                 throw e;
             }
             return client.send("POST", path, restriction(permissions, restricted -> restricted
                     .putArray("repository_ids")
-                    .add(number)));
+                    .add(repositoryId)));
         }
     }
 
-    /** The number of the repository, asked for with a token that reads nothing but names; 0 if there is none. */
-    private long number(String path) {
+    /** Looks up the repository's id with a metadata-only token; returns 0 if that fails. */
+    private long repositoryId(String path) {
         try {
             String token = client.send("POST", path, restriction(Map.of("metadata", "read"), all -> {}))
                     .path("token")
@@ -155,7 +155,7 @@ public final class AppCredentials implements RequestHeaders {
         return new ForgeFailedException(
                 Kind.TRANSIENT,
                 "The Git provider answered the request for a token of the GitHub App without a token or its time of expiry",
-                "Check that the address is that of GitHub's API.",
+                "Check that the address points to GitHub's API.",
                 Optional.empty(),
                 cause);
     }
@@ -172,7 +172,7 @@ public final class AppCredentials implements RequestHeaders {
         Optional<String> configured = read(files::installationId);
         return configured.isPresent()
                 ? configured.get()
-                : explained(() -> client.get("repos/" + repository + "/installation"))
+                : sendAsApp(() -> client.get("repos/" + repository + "/installation"))
                         .path("id")
                         .asText();
     }
@@ -212,8 +212,8 @@ public final class AppCredentials implements RequestHeaders {
         return new ForgeFailedException(Kind.CREDENTIALS, e.getMessage(), e.toDo(), Optional.empty(), e);
     }
 
-    /** A request that GitHub refuses here is refused because of the App, whatever its status. */
-    private static JsonNode explained(Request request) throws ForgeFailedException {
+    /** Sends a request, and attributes any rejection to the App's configuration, whatever the HTTP status. */
+    private static JsonNode sendAsApp(Request request) throws ForgeFailedException {
         try {
             return request.send();
         } catch (ForgeFailedException e) {

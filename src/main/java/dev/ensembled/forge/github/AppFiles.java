@@ -24,7 +24,7 @@ public record AppFiles(Path directory) {
     private static final String PRIVATE_KEY = "private-key.pem";
     private static final String INSTALLATION_ID = "installation-id";
 
-    /** Whether the directory has any of the files, so that a missing file is an error. */
+    /** Whether the App is configured. One file is enough, so that a missing second file is reported as an error. */
     public boolean present() {
         return Files.exists(directory.resolve(APP_ID)) || Files.exists(directory.resolve(PRIVATE_KEY));
     }
@@ -42,7 +42,7 @@ public record AppFiles(Path directory) {
         return text;
     }
 
-    /** The number of the installation, if it is configured. */
+    /** The installation id, if it is configured. */
     Optional<String> installationId() throws ExplainedException {
         MountedFile file = file("installation id of the GitHub App", INSTALLATION_ID);
         Optional<String> text = file.text();
@@ -55,7 +55,7 @@ public record AppFiles(Path directory) {
         return text;
     }
 
-    /** The key, in the form in which GitHub issues it (PKCS#1) or in that of most tools (PKCS#8). */
+    /** Reads the key in PKCS#1 format, as issued by GitHub, or in PKCS#8 format. */
     PrivateKey privateKey() throws ExplainedException {
         MountedFile file = file("private key of the GitHub App", PRIVATE_KEY);
         String pem = required(file);

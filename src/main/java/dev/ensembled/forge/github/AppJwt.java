@@ -11,20 +11,20 @@ import java.time.Instant;
 import java.util.Base64;
 
 /**
- * The JSON Web Token (RFC 7519) by which an App proves that it has its private key. It has one algorithm and three claims,
- * and is never read here, which does not justify a library.
+ * Creates the JSON Web Token (RFC 7519) with which a GitHub App authenticates. With one algorithm, three claims and no
+ * parsing, this does not justify a library.
  */
 final class AppJwt {
     /** GitHub's clock may be behind. */
-    private static final Duration BACK = Duration.ofSeconds(60);
+    private static final Duration CLOCK_SKEW = Duration.ofSeconds(60);
 
     /** GitHub accepts at most ten minutes, by its own clock. */
-    private static final Duration VALID = Duration.ofMinutes(8);
+    private static final Duration LIFETIME = Duration.ofMinutes(8);
 
     private AppJwt() {}
 
     /**
-     * Returns a token for requests that are sent soon.
+     * Returns a short-lived token.
      *
      * @param issuer the id or client id of the App
      */
@@ -36,8 +36,8 @@ final class AppJwt {
                 .toString();
         String claims = JsonNodeFactory.instance
                 .objectNode()
-                .put("iat", now.minus(BACK).getEpochSecond())
-                .put("exp", now.plus(VALID).getEpochSecond())
+                .put("iat", now.minus(CLOCK_SKEW).getEpochSecond())
+                .put("exp", now.plus(LIFETIME).getEpochSecond())
                 .put("iss", issuer)
                 .toString();
         String signed = base64(header) + "." + base64(claims);

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Optional;
 
-/** The credentials with which a GitHub App fetches its repository over HTTPS: a token that reads this repository only. */
+/** The HTTPS credentials with which a GitHub App fetches a repository: a read-only token for that repository. */
 public final class AppLogin implements ObtainedCredentials {
     private static final String USER = "x-access-token";
 
@@ -26,23 +26,23 @@ public final class AppLogin implements ObtainedCredentials {
     /**
      * Returns the credentials for a repository.
      *
-     * @param directory where the files of an App may be, now or later, and {@code ca.crt} for the server
-     * @return empty if the URL cannot be that of a repository on GitHub
+     * @param directory the directory for the App's files, which may appear later, and for the server's {@code ca.crt}
+     * @return empty if the URL cannot be a GitHub repository
      */
     public static Optional<ObtainedCredentials> of(RemoteUrl url, Path directory) {
         return GitHubRepository.of(url)
-                .map(found -> new AppLogin(
+                .map(repository -> new AppLogin(
                         new AppFiles(directory),
-                        found.api(),
-                        found.name(),
-                        new HttpClients(Optional.of(directory.resolve("ca.crt")), files(url, found, directory)),
+                        repository.api(),
+                        repository.name(),
+                        new HttpClients(Optional.of(directory.resolve("ca.crt")), files(url, repository, directory)),
                         Clock.systemUTC()));
     }
 
-    /** A client certificate is for the configured server only, and github.com has its API on another one. */
-    private static HttpFiles files(RemoteUrl url, GitHubRepository found, Path directory) {
+    /** The client certificate is only for the configured server, and the API of github.com is on a different host. */
+    private static HttpFiles files(RemoteUrl url, GitHubRepository repository, Path directory) {
         HttpFiles all = HttpFiles.in(directory);
-        return url.host().equalsIgnoreCase(found.api().getHost()) ? all : all.withoutClientCertificate();
+        return url.host().equalsIgnoreCase(repository.api().getHost()) ? all : all.withoutClientCertificate();
     }
 
     @Override

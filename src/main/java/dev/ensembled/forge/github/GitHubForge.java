@@ -24,10 +24,11 @@ import java.util.Optional;
 import org.jboss.logging.Logger;
 
 /**
- * A repository on GitHub, by the REST API of version 2022-11-28. A fine-grained token needs "Pull requests: read and write",
- * for the list, the changed files and the comments, and "Commit statuses: read and write"; GitHub adds "Metadata: read". A
- * classic token needs the scope {@code repo}, or {@code public_repo} for a public repository. A GitHub App needs the same
- * permissions as a fine-grained token.
+ * A repository on GitHub, accessed through REST API version 2022-11-28.
+ *
+ * <p>A fine-grained token or a GitHub App needs "Pull requests: read and write" and "Commit statuses: read and write";
+ * GitHub adds "Metadata: read". A classic token needs the scope {@code repo}, or {@code public_repo} for a public
+ * repository.
  */
 public final class GitHubForge implements Forge {
     private static final Logger LOG = Logger.getLogger(GitHubForge.class);
@@ -44,10 +45,10 @@ public final class GitHubForge implements Forge {
     }
 
     /**
-     * Creates the adapter for the token of a user.
+     * Creates the adapter for a user's token.
      *
-     * @param client with the headers of {@link #headers(ForgeToken)}
-     * @param repository its path, {@code owner/name}
+     * @param client a client that sends {@link #headers(ForgeToken)}
+     * @param repository the repository path, {@code owner/name}
      */
     public static GitHubForge withToken(ForgeClient client, String repository) {
         return new GitHubForge(client, repository, CommentAuthor.user(client));
@@ -56,20 +57,23 @@ public final class GitHubForge implements Forge {
     /**
      * Creates the adapter for a GitHub App.
      *
-     * @param client with the credentials as its headers
-     * @param repository its path, {@code owner/name}
+     * @param client a client that sends the App's credentials
+     * @param repository the repository path, {@code owner/name}
      */
     public static GitHubForge asApp(ForgeClient client, String repository, AppCredentials app) {
-        return new GitHubForge(client, repository, comment -> wrote(app, comment));
+        return new GitHubForge(client, repository, comment -> isWrittenBy(app, comment));
     }
 
-    /** An App has no user of its own that its token may ask for. A person may comment through an App as well. */
-    private static boolean wrote(AppCredentials app, JsonNode comment) throws ForgeFailedException {
-        JsonNode through = comment.path("performed_via_github_app").path("id");
-        return comment.path("user").path("type").asText().equals("Bot") && through.asLong() == app.appId();
+    /**
+     * An App's token cannot look up its own user. The author must be a bot, since users can also comment through an
+     * App.
+     */
+    private static boolean isWrittenBy(AppCredentials app, JsonNode comment) throws ForgeFailedException {
+        JsonNode viaApp = comment.path("performed_via_github_app").path("id");
+        return comment.path("user").path("type").asText().equals("Bot") && viaApp.asLong() == app.appId();
     }
 
-    /** The headers of each request with the token of a user. */
+    /** Returns the request headers for a user's token. */
     public static RequestHeaders headers(ForgeToken token) {
         return () -> headers(token.token());
     }
@@ -88,12 +92,12 @@ public final class GitHubForge implements Forge {
     public List<PullRequest> openPullRequests(String branch) throws ForgeFailedException {
         String base = URLEncoder.encode(branch, StandardCharsets.UTF_8);
         String path = repository + "pulls?state=open&base=" + base + "&sort=updated&direction=desc&" + PAGE;
-        return client.list(path, MAX_PULL_REQUESTS, each -> Optional.of(pullRequest(each)));
+        return client.list(path, MAX_PULL_REQUESTS, item -> Optional.of(pullRequest(item)));
     }
 
     /**
-     * The heads of the branches that a merge queue makes, as GitHub's documentation of merge queues names them. Without
-     * "Contents: read", a token cannot list them; it is enough for a repository without a merge queue.
+     * Lists the heads of the merge queue's branches, by the prefix that GitHub documents. This needs "Contents: read",
+     * which a repository without a merge queue does not have to grant.
      */
     @Override
     public List<String> mergeGroups(String branch) throws ForgeFailedException {
@@ -103,7 +107,7 @@ public final class GitHubForge implements Forge {
             return client.list(
                     path,
                     MAX_PULL_REQUESTS,
-                    each -> Optional.of(each.path("object").path("sha").asText()));
+                    item -> Optional.of(item.path("object").path("sha").asText()));
         } catch (ForgeFailedException e) {
             if (e.kind() == Kind.TRANSIENT) {
                 throw e;
@@ -118,14 +122,14 @@ public final class GitHubForge implements Forge {
 
     private static PullRequest pullRequest(JsonNode json) throws ForgeFailedException {
         JsonNode head = json.path("head");
-        // The repository is null if the fork was deleted; 0 is no id
-        long from = head.path("repo").path("id").asLong();
-        boolean own =
-                from != 0 && from == json.path("base").path("repo").path("id").asLong();
+        // The repository is null if the fork was deleted, which yields the id 0.
+        long headRepository = head.path("repo").path("id").asLong();
+        boolean sameRepository = headRepository != 0
+                && headRepository == json.path("base").path("repo").path("id").asLong();
         return PullRequest.of(
                 json.path("number").asInt(),
                 head.path("sha").asText(),
-                own ? Optional.of(head.path("ref").asText()) : Optional.empty());
+                sameRepository ? Optional.of(head.path("ref").asText()) : Optional.empty());
     }
 
     @Override
@@ -137,7 +141,7 @@ public final class GitHubForge implements Forge {
                     Kind.REQUEST,
                     "The pull request changes " + MAX_CHANGED_FILES
                             + " files or more; GitHub lists no more than that, so the list may be incomplete",
-                    "Divide it into several pull requests, or use \"ensembled plan\" in a clone.");
+                    "Split it into several pull requests, or use \"ensembled plan\" in a clone.");
         }
         return files.stream().map(GitHubForge::changedFile).toList();
     }
@@ -171,7 +175,7 @@ public final class GitHubForge implements Forge {
     }
 
     private static String state(CommitStatus.State state) {
-        // GitHub's name for a status without a result
+        // GitHub's state for a status without a result.
         return state == CommitStatus.State.CANCELED ? "error" : state.name().toLowerCase(Locale.ROOT);
     }
 }

@@ -8,16 +8,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A repository on GitHub, by the URL from which it is fetched.
+ * A repository on GitHub, derived from its fetch URL.
  *
- * @param api the address of the API: of github.com, of an enterprise with data residency (ghe.com), or of an Enterprise
- *     Server
- * @param name its path, {@code owner/name}
+ * @param api the API URL of github.com, of an enterprise with data residency (ghe.com), or of an Enterprise Server
+ * @param name the repository path, {@code owner/name}
  */
 public record GitHubRepository(URI api, String name) {
     private static final Pattern HTTPS = Pattern.compile("https://([^/]+)/([A-Za-z0-9_.-]+/[A-Za-z0-9_.-]+)");
 
-    /** Returns the repository of an https URL; empty if the URL cannot be that of a repository on GitHub. */
+    /** Parses an https URL; empty if it cannot be a GitHub repository. */
     public static Optional<GitHubRepository> of(RemoteUrl url) {
         Matcher parts = HTTPS.matcher(url.identity());
         return parts.matches()

@@ -1,2 +1,2 @@
-/** GitHub and GitHub Enterprise Server, with a token of a user or as a GitHub App. */
+/** The adapter for GitHub and GitHub Enterprise Server, using either a user's token or a GitHub App. */
 package dev.ensembled.forge.github;

@@ -20,17 +20,18 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A project on GitLab, by the API of version 4. The token needs the scope {@code api}, since no smaller scope writes comments
- * or statuses. Its user, or the access token of the project, needs the role Developer, and Maintainer if Developers may not
- * merge into the branch: GitLab protects the statuses of a protected branch like the branch.
+ * A project on GitLab, accessed through API version 4. The token needs the scope {@code api}, because no narrower scope
+ * can write comments or statuses. Its user, or the project access token, needs the Developer role. It needs Maintainer
+ * if Developers may not merge into the branch, because statuses are protected like their branch.
  *
- * <p>Requires GitLab 15.7. A pending status keeps its description until its state changes: GitLab refuses to set it again.
+ * <p>Requires GitLab 15.7. A pending status keeps its description until its state changes, because GitLab rejects
+ * setting the same state again.
  */
 public final class GitLabForge implements Forge {
     private static final String PAGE = "per_page=100";
     private static final int MAX_COMMENTS = 2_000;
 
-    /** At the beginning of a line, GitLab carries out commands such as {@code /merge}. */
+    /** GitLab executes quick actions such as {@code /merge} at the start of a line. */
     private static final Pattern COMMAND = Pattern.compile("(?m)^(\\s*)/");
 
     private final ForgeClient client;
@@ -39,19 +40,19 @@ public final class GitLabForge implements Forge {
     /**
      * Creates the adapter.
      *
-     * @param repository its path, such as {@code group/name} or {@code group/subgroup/name}
+     * @param repository the project path, such as {@code group/name} or {@code group/subgroup/name}
      */
     public GitLabForge(ForgeClient client, String repository) {
         this.client = client;
         this.project = "projects/" + encoded(repository) + "/";
     }
 
-    /** The headers of each request. */
+    /** Returns the headers for each request. */
     public static RequestHeaders headers(ForgeToken token) {
         return () -> Map.of("PRIVATE-TOKEN", token.token());
     }
 
-    /** As one segment of a path: with %2F for a slash. */
+    /** Encodes text as a single path segment, with %2F for a slash. */
     private static String encoded(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
@@ -60,11 +61,11 @@ public final class GitLabForge implements Forge {
     public List<PullRequest> openPullRequests(String branch) throws ForgeFailedException {
         String path = project + "merge_requests?state=opened&target_branch=" + encoded(branch)
                 + "&order_by=updated_at&sort=desc&" + PAGE;
-        // A merge request whose source branch was deleted has no commit
+        // A merge request whose source branch was deleted has no commit.
         return client.list(
                 path,
                 MAX_PULL_REQUESTS,
-                each -> each.path("sha").isTextual() ? Optional.of(mergeRequest(each)) : Optional.empty());
+                item -> item.path("sha").isTextual() ? Optional.of(mergeRequest(item)) : Optional.empty());
     }
 
     private static PullRequest mergeRequest(JsonNode json) throws ForgeFailedException {
@@ -83,24 +84,24 @@ public final class GitLabForge implements Forge {
         return ChangedFile.bounded(files.stream().map(GitLabForge::changedFile).toList());
     }
 
-    /** GitLab limits the size of a diff, and lists the files within the limit without saying so. */
+    /** GitLab limits the size of a diff, and silently truncates the list of files. */
     private void requireComplete(PullRequest pullRequest) throws ForgeFailedException {
         JsonNode request = client.get(path(pullRequest));
         JsonNode count = request.path("changes_count");
-        // A merge request without changes never gets a count
+        // A merge request without changes never gets a count.
         boolean computed = request.at("/diff_refs/head_sha").isTextual();
         if (!count.isTextual() && !computed) {
             throw new ForgeFailedException(
                     Kind.TRANSIENT,
                     "GitLab has not computed the changes of merge request " + pullRequest.number() + " yet",
-                    "Nothing; the request is repeated.");
+                    "Nothing; the request is retried.");
         }
         if (count.asText().endsWith("+")) {
             throw new ForgeFailedException(
                     Kind.REQUEST,
                     "The merge request changes " + count.asText()
                             + " files, which exceeds the diff limits of GitLab, so that the list of files is incomplete",
-                    "Divide it into several merge requests, or use \"ensembled plan\" in a clone.");
+                    "Split it into several merge requests, or use \"ensembled plan\" in a clone.");
         }
     }
 
@@ -117,21 +118,21 @@ public final class GitLabForge implements Forge {
             throws ForgeFailedException {
         String notes = "merge_requests/" + pullRequest.number() + "/notes";
         Optional<JsonNode> own =
-                own(client.list(project + notes + "?sort=asc&order_by=created_at&" + PAGE, MAX_COMMENTS), marker);
+                findOwn(client.list(project + notes + "?sort=asc&order_by=created_at&" + PAGE, MAX_COMMENTS), marker);
         String text = COMMAND.matcher(body).replaceAll("$1\\\\/");
-        JsonNode wanted = JsonNodeFactory.instance.objectNode().put("body", text);
+        JsonNode payload = JsonNodeFactory.instance.objectNode().put("body", text);
         if (own.isEmpty()) {
             if (create) {
-                write("POST", notes, wanted);
+                write("POST", notes, payload);
             }
         } else if (!own.get().path("body").asText().equals(text)) {
-            write("PUT", notes + "/" + own.get().path("id").asLong(), wanted);
+            write("PUT", notes + "/" + own.get().path("id").asLong(), payload);
         }
     }
 
-    /** Anyone can write the marker, so the author counts too. A system note is GitLab's own record of an event. */
-    private Optional<JsonNode> own(List<JsonNode> notes, String marker) throws ForgeFailedException {
-        // Each time, since a new token of a project is that of another user
+    /** Anyone can write the marker, so the author is checked too. System notes are GitLab's own event records. */
+    private Optional<JsonNode> findOwn(List<JsonNode> notes, String marker) throws ForgeFailedException {
+        // Not cached, because a new project access token belongs to a different user.
         long user = client.get("user").path("id").asLong();
         return notes.stream()
                 .filter(note -> !note.path("system").asBoolean()
@@ -142,8 +143,8 @@ public final class GitLabForge implements Forge {
     }
 
     /**
-     * A status belongs to a pipeline. If GitLab runs one for the merge request, it looks there for whether it may be merged;
-     * otherwise it creates one for the branch.
+     * A status belongs to a pipeline. If the merge request has a pipeline, the status must go there, because GitLab
+     * checks that pipeline before merging. Otherwise GitLab creates a pipeline for the branch.
      */
     @Override
     public void status(PullRequest pullRequest, CommitStatus status) throws ForgeFailedException {
@@ -156,7 +157,7 @@ public final class GitLabForge implements Forge {
         status(pullRequest.head(), pullRequest.branch(), status);
     }
 
-    /** Without a branch, GitLab takes any pipeline of the commit. */
+    /** Without a branch, GitLab picks any pipeline of the commit. */
     @Override
     public void status(String commit, Optional<String> branch, CommitStatus status) throws ForgeFailedException {
         status(commit, "ref", branch.orElse(""), status);
@@ -165,32 +166,32 @@ public final class GitLabForge implements Forge {
     /**
      * Sets a status.
      *
-     * @param where the field that selects the pipeline
+     * @param selector the field that selects the pipeline
      */
-    private void status(String commit, String where, String value, CommitStatus status) throws ForgeFailedException {
-        ObjectNode wanted = JsonNodeFactory.instance
+    private void status(String commit, String selector, String value, CommitStatus status) throws ForgeFailedException {
+        ObjectNode payload = JsonNodeFactory.instance
                 .objectNode()
                 .put("name", status.context())
                 .put("state", state(status.state()))
                 .put("description", status.description());
         if (!value.isEmpty()) {
-            wanted.put(where, value);
+            payload.put(selector, value);
         }
         try {
-            write("POST", "statuses/" + commit, wanted);
+            write("POST", "statuses/" + commit, payload);
         } catch (ForgeFailedException e) {
-            // The commit of a fork, whose pipeline is in the fork: GitLab looks there for whether it may be merged
-            boolean elsewhere = e.getMessage().contains("References for commit");
-            if (!isAlreadyPending(e) && !elsewhere) {
+            // The commit belongs to a fork, and GitLab checks the fork's pipeline before merging.
+            boolean inFork = e.getMessage().contains("References for commit");
+            if (!isAlreadyPending(e) && !inFork) {
                 throw e;
             }
         }
     }
 
     /**
-     * Writes to the project, by its number if it was renamed: to the former name GitLab redirects only those who read.
+     * Writes to the project, falling back to its id if it was renamed. GitLab redirects only reads from the old name.
      *
-     * @param path below that of the project
+     * @param path relative to the project's path
      */
     private void write(String method, String path, JsonNode body) throws ForgeFailedException {
         try {
@@ -210,7 +211,7 @@ public final class GitLabForge implements Forge {
         }
     }
 
-    /** "Cannot transition status via :enqueue from :pending": GitLab does not set the state that a status has. */
+    /** GitLab rejects setting the current state again: "Cannot transition status via :enqueue from :pending". */
     private static boolean isAlreadyPending(ForgeFailedException e) {
         return e.kind() == Kind.REQUEST && e.getMessage().contains("Cannot transition status via :enqueue");
     }

@@ -1,2 +1,2 @@
-/** GitLab, whose pull requests are merge requests. */
+/** The adapter for GitLab, where pull requests are called merge requests. */
 package dev.ensembled.forge.gitlab;

@@ -3,12 +3,15 @@ package dev.ensembled.forge.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.ensembled.forge.api.ForgeFailedException;
 
-/** By whom the comments of this client are. */
+/** Recognizes the comments that this client wrote. */
 public interface CommentAuthor {
     /** Whether this client wrote a comment. */
     boolean wrote(JsonNode comment) throws ForgeFailedException;
 
-    /** The user to whom the token belongs. A new token may belong to another user. */
+    /**
+     * Matches comments by the token's user. The user is looked up each time, because a new token may have a different
+     * one.
+     */
     static CommentAuthor user(ForgeClient client) {
         return comment -> {
             long user = client.get("user").path("id").asLong();

@@ -28,8 +28,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Sends requests to the API of a forge, one at a time. A redirect is followed only within this API, to which a forge sends
- * clients that use the former name of a repository: the token is for this server only. An answer is bounded in size and in
+ * Sends requests to a Git provider's API, one at a time. Redirects, which providers use for renamed repositories, are
+ * followed only within the API, so that the token never goes to a different server. Responses are bounded in size and
  * time, whatever the server does. Not thread-safe.
  */
 public final class ForgeClient {
@@ -56,7 +56,7 @@ public final class ForgeClient {
     /**
      * Creates a client.
      *
-     * @param api the address of the API, with or without a slash at its end
+     * @param api the base URL of the API, with or without a trailing slash
      */
     public ForgeClient(URI api, RequestHeaders headers, HttpClients clients) {
         this(api, headers, clients, TIMEOUT);
@@ -69,93 +69,93 @@ public final class ForgeClient {
         this.timeout = timeout;
     }
 
-    /** An answer with a status of 2xx. */
-    private record Answer(JsonNode body, Optional<URI> next) {}
+    /** A 2xx response. */
+    private record JsonResponse(JsonNode body, Optional<URI> next) {}
 
     /**
-     * Requests one document.
+     * Requests a single document.
      *
-     * @param path relative to the address of the API, with its query; segments are encoded
+     * @param path the encoded path and query, relative to the API's base URL
      */
     public JsonNode get(String path) throws ForgeFailedException {
         return send("GET", api.resolve(path), Optional.empty()).body();
     }
 
     /**
-     * Requests a list that the forge divides into pages, which are linked by the header {@code Link} (RFC 8288). Of a link,
-     * only the query is used: a forge behind a proxy may link to another address, which must not get the token.
+     * Requests a paginated list, following the {@code Link} header (RFC 8288). Only the query of a link is used: a
+     * provider behind a proxy may link to a different host, which must not receive the token.
      *
-     * @param path of the first page
-     * @param most the number of elements after which no further page is requested; the list may be longer by one page
+     * @param path the path of the first page
+     * @param limit no further page is requested once there are this many elements; the result may be longer by one page
      */
-    public List<JsonNode> list(String path, int most) throws ForgeFailedException {
-        return read(path, most, Optional::of);
+    public List<JsonNode> list(String path, int limit) throws ForgeFailedException {
+        return read(path, limit, Optional::of);
     }
 
-    /** What is needed of an element; empty to leave it out. */
+    /** Maps a list element; an empty result drops it. */
     public interface Element<T> {
         Optional<T> of(JsonNode json) throws ForgeFailedException;
     }
 
     /**
-     * Requests a list in the same way, and keeps of each element only what is needed.
+     * Requests a paginated list, and maps each element.
      *
-     * @param most the largest number of elements that are returned
+     * @param limit the maximum number of elements to return
      */
-    public <T> List<T> list(String path, int most, Element<T> element) throws ForgeFailedException {
-        List<T> elements = read(path, most, element);
-        return elements.subList(0, Math.min(most, elements.size()));
+    public <T> List<T> list(String path, int limit, Element<T> element) throws ForgeFailedException {
+        List<T> elements = read(path, limit, element);
+        return elements.subList(0, Math.min(limit, elements.size()));
     }
 
-    private <T> List<T> read(String path, int most, Element<T> element) throws ForgeFailedException {
+    private <T> List<T> read(String path, int limit, Element<T> element) throws ForgeFailedException {
         List<T> elements = new ArrayList<>();
         Optional<URI> page = Optional.of(api.resolve(path));
-        for (int pages = 0; page.isPresent() && elements.size() < most; pages++) {
+        for (int pages = 0; page.isPresent() && elements.size() < limit; pages++) {
             if (pages == MAX_PAGES) {
                 throw new ForgeFailedException(
                         Kind.REQUEST,
                         "GET " + page.get().getPath() + " has more than " + MAX_PAGES + " pages",
-                        "Increase the number of elements for each page in the Git provider's configuration.");
+                        "Increase the page size in the Git provider's configuration.");
             }
-            Answer answer = send("GET", page.get(), Optional.empty());
-            if (!answer.body().isArray()) {
+            JsonResponse result = send("GET", page.get(), Optional.empty());
+            if (!result.body().isArray()) {
                 throw new ForgeFailedException(
                         Kind.TRANSIENT,
-                        "GET " + page.get().getPath() + " was answered without a list",
-                        "Check that the address " + api + " is that of the Git provider's API.");
+                        "GET " + page.get().getPath() + " did not return a list",
+                        "Check that the address " + api + " points to the Git provider's API.");
             }
-            for (JsonNode each : answer.body()) {
-                element.of(each).ifPresent(elements::add);
+            for (JsonNode item : result.body()) {
+                element.of(item).ifPresent(elements::add);
             }
-            page = answer.next();
+            page = result.next();
         }
         return elements;
     }
 
-    /** Sends a document, and returns the answer. */
+    /** Sends a document, and returns the response body. */
     public JsonNode send(String method, String path, JsonNode body) throws ForgeFailedException {
         return send(method, api.resolve(path), Optional.of(body)).body();
     }
 
-    private Answer send(String method, URI target, Optional<JsonNode> body) throws ForgeFailedException {
+    private JsonResponse send(String method, URI target, Optional<JsonNode> body) throws ForgeFailedException {
         String what = method + " " + target.getPath();
         URI address = target;
-        Response response = authorized(method, address, body, what);
+        Response response = sendAuthorized(method, address, body, what);
         for (int redirects = 0; redirects < MAX_REDIRECTS; redirects++) {
             Optional<URI> moved = response.moved(address, api);
             if (moved.isEmpty()) {
                 break;
             }
             address = moved.get();
-            response = authorized(method, address, body, what);
+            response = sendAuthorized(method, address, body, what);
         }
         if (!response.successful()) {
             throw Refusal.of(what, response, Refusal.message(read(response)), clock);
         }
-        return new Answer(parsed(what, response), NextPage.after(address, response.headers()));
+        return new JsonResponse(parse(what, response), NextPage.after(address, response.headers()));
     }
 
-    private Response authorized(String method, URI target, Optional<JsonNode> body, String what)
+    private Response sendAuthorized(String method, URI target, Optional<JsonNode> body, String what)
             throws ForgeFailedException {
         Response response = exchange(request(method, target, body), what);
         return response.status() == UNAUTHORIZED && headers.renew()
@@ -194,7 +194,7 @@ public final class ForgeClient {
             Thread.currentThread().interrupt();
             throw unreachable(what, "interrupted", e);
         } finally {
-            // A body that has not arrived must not keep a thread waiting
+            // Do not leave a thread waiting for a body that never arrives.
             if (!opened.cancel(true) && !opened.isCompletedExceptionally()) {
                 Response.close(opened.join());
             }
@@ -209,37 +209,37 @@ public final class ForgeClient {
         }
     }
 
-    private ForgeFailedException unreachable(String what, String why, Throwable cause) {
+    private ForgeFailedException unreachable(String what, String reason, Throwable cause) {
         return new ForgeFailedException(
                 Kind.TRANSIENT,
-                "Request to the Git provider failed: " + what + " at " + api + ": " + why,
-                "Check that the Git provider is reachable from ensembled; the request is repeated.",
+                "Request to the Git provider failed: " + what + " at " + api + ": " + reason,
+                "Check that the Git provider is reachable from ensembled; the request is retried.",
                 Optional.empty(),
                 cause);
     }
 
-    private static JsonNode parsed(String what, Response response) throws ForgeFailedException {
+    private static JsonNode parse(String what, Response response) throws ForgeFailedException {
         if (response.tooLarge()) {
             throw new ForgeFailedException(
                     Kind.REQUEST,
-                    what + " was answered with more than " + Response.MAX_BYTES / (1024 * 1024) + " MiB",
-                    "Check that the address is that of the Git provider's API.");
+                    what + " returned more than " + Response.MAX_BYTES / (1024 * 1024) + " MiB",
+                    "Check that the address points to the Git provider's API.");
         }
         try {
             return response.body().length == 0 ? MissingNode.getInstance() : JSON.readTree(response.body());
         } catch (IOException e) {
             throw new ForgeFailedException(
                     Kind.TRANSIENT,
-                    what + " was answered with something else than JSON",
-                    "Check that the address is that of the Git provider's API.",
+                    what + " returned a response that is not JSON",
+                    "Check that the address points to the Git provider's API.",
                     Optional.empty(),
                     e);
         }
     }
 
-    private static JsonNode read(Response refusal) {
+    private static JsonNode read(Response errorResponse) {
         try {
-            return JSON.readTree(refusal.body());
+            return JSON.readTree(errorResponse.body());
         } catch (IOException e) {
             return MissingNode.getInstance();
         }

@@ -8,9 +8,9 @@ import dev.ensembled.forge.api.ForgeFailedException.Kind;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** A file with the token for a forge, which is read for each request, so that a rotated token is used at once. */
+/** The file with the Git provider's token. It is read for each request, so a rotated token takes effect immediately. */
 public record ForgeToken(Path path) {
-    /** Returns the token, which is removed from every output from now on. */
+    /** Returns the token, and registers it for redaction in all output. */
     public String token() throws ForgeFailedException {
         Optional<String> token;
         try {
@@ -28,7 +28,7 @@ public record ForgeToken(Path path) {
         if (token.get().chars().anyMatch(character -> character <= ' ' || character > '~')) {
             throw new ForgeFailedException(
                     Kind.CREDENTIALS,
-                    "The token file " + path + " contains other characters than printable ASCII",
+                    "The token file " + path + " contains characters other than printable ASCII",
                     "Write only the token into the file.");
         }
         return token.get();

@@ -6,7 +6,7 @@ import dev.ensembled.forge.api.ForgeFailedException;
 import java.util.List;
 import java.util.Optional;
 
-/** The comments on pull requests, which are issues for the APIs of GitHub, Gitea and Forgejo. */
+/** Pull request comments on GitHub, Gitea and Forgejo, whose APIs treat pull requests as issues. */
 public final class IssueComments {
     private static final int MAX_COMMENTS = 2_000;
 
@@ -16,11 +16,11 @@ public final class IssueComments {
     private final CommentAuthor author;
 
     /**
-     * Creates the comments of one repository.
+     * Creates an instance for one repository.
      *
-     * @param repository the path of its resources, with a slash at its end
-     * @param page the query that sets the size of a page
-     * @param author of the comments that may be updated
+     * @param repository the repository's API path, with a trailing slash
+     * @param page the query that sets the page size
+     * @param author recognizes the comments that may be updated
      */
     public IssueComments(ForgeClient client, String repository, String page, CommentAuthor author) {
         this.client = client;
@@ -30,28 +30,28 @@ public final class IssueComments {
     }
 
     /**
-     * Updates the comment of the author that contains the marker.
+     * Updates the author's comment that contains the marker.
      *
-     * @param create whether to create a comment if there is none
+     * @param create whether to create the comment if it does not exist
      */
     public void write(int number, String marker, String body, boolean create) throws ForgeFailedException {
         String comments = repository + "issues/" + number + "/comments";
-        Optional<JsonNode> own = own(client.list(comments + "?" + page, MAX_COMMENTS), marker);
-        JsonNode wanted = JsonNodeFactory.instance.objectNode().put("body", body);
+        Optional<JsonNode> own = findOwn(client.list(comments + "?" + page, MAX_COMMENTS), marker);
+        JsonNode payload = JsonNodeFactory.instance.objectNode().put("body", body);
         if (own.isEmpty()) {
             if (create) {
-                client.send("POST", comments, wanted);
+                client.send("POST", comments, payload);
             }
         } else if (!own.get().path("body").asText().equals(body)) {
             client.send(
                     "PATCH",
                     repository + "issues/comments/" + own.get().path("id").asLong(),
-                    wanted);
+                    payload);
         }
     }
 
-    /** Anyone can write the marker, so the author counts too. */
-    private Optional<JsonNode> own(List<JsonNode> comments, String marker) throws ForgeFailedException {
+    /** Anyone can write the marker, so the author is checked too. */
+    private Optional<JsonNode> findOwn(List<JsonNode> comments, String marker) throws ForgeFailedException {
         for (JsonNode comment : comments) {
             if (comment.path("body").asText().contains(marker) && author.wrote(comment)) {
                 return Optional.of(comment);

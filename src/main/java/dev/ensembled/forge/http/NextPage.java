@@ -6,13 +6,13 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The link to the next page of a list, in the header {@code Link} of RFC 8288. */
+/** Parses the link to a list's next page from the {@code Link} header (RFC 8288). */
 final class NextPage {
     private static final Pattern LINK = Pattern.compile("<([^<>]{1,2000})>\\s*;[^,<]{0,200}\\brel=\"?next\"?");
 
     private NextPage() {}
 
-    /** The address of the page after this one: the same path, with the query of the link. */
+    /** Returns the URL of the next page: the same path, with the link's query. */
     static Optional<URI> after(URI page, HttpHeaders headers) {
         String path = page.toString().replaceFirst("\\?.*", "");
         return of(headers).map(URI::getRawQuery).map(query -> URI.create(path + "?" + query));

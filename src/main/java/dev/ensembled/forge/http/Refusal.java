@@ -17,14 +17,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What an answer with an error status means. */
+/** Turns an HTTP error response into a {@link ForgeFailedException}. */
 final class Refusal {
-    private static final Duration LONGEST_WAIT = Duration.ofHours(1);
+    private static final Duration MAX_WAIT = Duration.ofHours(1);
 
-    /** What GitHub asks for where it does not say how long to wait. */
-    private static final Duration USUAL_WAIT = Duration.ofMinutes(1);
+    /** The wait that GitHub recommends when a response does not specify one. */
+    private static final Duration DEFAULT_WAIT = Duration.ofMinutes(1);
 
-    /** A conversation that accepts no comments; not an account that is blocked. */
+    /** Matches a locked conversation, but not a blocked account. */
     private static final Pattern LOCKED = Pattern.compile("\\blocked\\b", Pattern.CASE_INSENSITIVE);
 
     private static final int MESSAGE_CHARACTERS = 200;
@@ -32,8 +32,8 @@ final class Refusal {
     private Refusal() {}
 
     /**
-     * What the forge says about a failure: all of them have a field for it. GitHub has the cause in another one, where a message
-     * such as "Validation Failed" does not tell it.
+     * Extracts the error message. All providers have a {@code message} field. GitHub adds the cause in {@code errors}
+     * when the message is generic, such as "Validation Failed".
      */
     static String message(JsonNode body) {
         List<String> parts = new ArrayList<>();
@@ -53,65 +53,69 @@ final class Refusal {
     }
 
     static ForgeFailedException of(String what, Response response, String message, Clock clock) {
-        String said = "The Git provider answered " + response.status() + " to " + what
+        String summary = "The Git provider answered " + response.status() + " to " + what
                 + (message.isEmpty() ? "" : ": " + DisplayText.oneLine(message));
-        Optional<Duration> wait = wait(response.headers(), clock).or(() -> usualWait(response.status(), message));
+        Optional<Duration> wait = wait(response.headers(), clock).or(() -> defaultWait(response.status(), message));
         return switch (response.status()) {
             case 401 ->
                 new ForgeFailedException(
                         Kind.CREDENTIALS,
-                        said,
+                        summary,
                         "The token is not valid or has expired: replace the file; it is read again at each request.");
-            case 403 -> wait.isPresent() ? limited(said, wait) : forbidden(said, message);
+            case 403 -> wait.isPresent() ? limited(summary, wait) : forbidden(summary, message);
             case 404, 410 ->
                 new ForgeFailedException(
                         response.status() == 404 ? Kind.MISSING : Kind.REQUEST,
-                        said,
+                        summary,
                         "Check the name of the repository, and that the user of the token has access to it.");
             case 408, 409 ->
                 new ForgeFailedException(
-                        Kind.TRANSIENT, said, "Another request is in progress; the request is retried.", wait, null);
-            case 429 -> limited(said, wait);
+                        Kind.TRANSIENT, summary, "Another request is in progress; the request is retried.", wait, null);
+            case 429 -> limited(summary, wait);
             case 301, 302, 303, 307, 308 ->
                 new ForgeFailedException(
                         Kind.TRANSIENT,
-                        said,
+                        summary,
                         "The Git provider redirects to another server, which must not get the token: configure the address and the"
                                 + " repository to which it redirects.");
             default ->
                 response.status() >= 500
                         ? new ForgeFailedException(
-                                Kind.TRANSIENT, said, "The request is retried; check the Git provider.", wait, null)
+                                Kind.TRANSIENT, summary, "The request is retried; check the Git provider.", wait, null)
                         : new ForgeFailedException(
                                 Kind.REQUEST,
-                                said,
+                                summary,
                                 "Read the Git provider's message, and report it as a bug if it is unclear.");
         };
     }
 
-    private static ForgeFailedException forbidden(String said, String message) {
+    private static ForgeFailedException forbidden(String summary, String message) {
         return LOCKED.matcher(message).find()
                 ? new ForgeFailedException(
-                        Kind.REQUEST, said, "Unlock the conversation of the pull request, if its plan is needed.")
+                        Kind.REQUEST, summary, "Unlock the conversation of the pull request, if its plan is needed.")
                 : new ForgeFailedException(
                         Kind.CREDENTIALS,
-                        said,
+                        summary,
                         "Give the token the permissions that docs/pull-requests.md lists, and its user access to the"
                                 + " repository.");
     }
 
-    private static ForgeFailedException limited(String said, Optional<Duration> wait) {
+    private static ForgeFailedException limited(String summary, Optional<Duration> wait) {
         return new ForgeFailedException(
-                Kind.TRANSIENT, said, "The Git provider's rate limit is reached; the request is retried.", wait, null);
+                Kind.TRANSIENT,
+                summary,
+                "The Git provider's rate limit is reached; the request is retried.",
+                wait,
+                null);
     }
 
-    private static Optional<Duration> usualWait(int status, String message) {
+    private static Optional<Duration> defaultWait(int status, String message) {
         boolean limited = status == 429
                 || (status == 403 && message.toLowerCase(Locale.ROOT).contains("rate limit"));
-        return limited ? Optional.of(USUAL_WAIT) : Optional.empty();
+        return limited ? Optional.of(DEFAULT_WAIT) : Optional.empty();
     }
 
-    /** {@code Retry-After} in seconds; GitHub says with other headers when the next hour of requests begins. */
+    /** Reads {@code Retry-After} in seconds, or else GitHub's headers for when the rate limit resets. */
     private static Optional<Duration> wait(HttpHeaders headers, Clock clock) {
         OptionalLong seconds = number(headers, "Retry-After");
         if (seconds.isEmpty() && number(headers, "X-RateLimit-Remaining").orElse(1) == 0) {
@@ -123,7 +127,7 @@ final class Refusal {
         }
         return seconds.isEmpty()
                 ? Optional.empty()
-                : Optional.of(Duration.ofSeconds(Math.max(1, Math.min(seconds.getAsLong(), LONGEST_WAIT.toSeconds()))));
+                : Optional.of(Duration.ofSeconds(Math.max(1, Math.min(seconds.getAsLong(), MAX_WAIT.toSeconds()))));
     }
 
     private static OptionalLong number(HttpHeaders headers, String name) {

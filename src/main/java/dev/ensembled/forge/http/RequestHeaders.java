@@ -3,19 +3,19 @@ package dev.ensembled.forge.http;
 import dev.ensembled.forge.api.ForgeFailedException;
 import java.util.Map;
 
-/** The headers of each request: those that authenticate the client, and those that select a version of the API. */
+/** The headers sent with each request, for authentication and to select the API version. */
 public interface RequestHeaders {
     /**
-     * Returns the headers for a request that is sent now.
+     * Returns the currently valid headers.
      *
      * @throws ForgeFailedException if the credentials cannot be read or obtained
      */
     Map<String, String> current() throws ForgeFailedException;
 
     /**
-     * Called when the forge answers that the credentials are not valid.
+     * Called when the provider rejects the credentials.
      *
-     * @return whether {@link #current()} may have other credentials now, so that the request is worth a second attempt
+     * @return whether {@link #current()} may now return different credentials, so that a retry is worthwhile
      */
     default boolean renew() {
         return false;

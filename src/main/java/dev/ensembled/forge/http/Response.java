@@ -12,14 +12,14 @@ import java.util.Set;
 /**
  * A response whose body has been read.
  *
- * @param body at most one byte more than the limit
+ * @param body truncated to one byte more than the limit
  */
-@SuppressWarnings("ArrayRecordComponent") // used at once, and never compared
+@SuppressWarnings("ArrayRecordComponent") // short-lived, and never compared
 record Response(int status, HttpHeaders headers, byte[] body) {
     /** The largest body that is accepted, in bytes. */
     static final int MAX_BYTES = 8 * 1024 * 1024;
 
-    /** Those after which the same request is sent again. */
+    /** The redirect statuses that call for repeating the same request. */
     private static final Set<Integer> REDIRECTS = Set.of(301, 302, 307, 308);
 
     static Response read(HttpResponse<InputStream> response) {
@@ -39,18 +39,18 @@ record Response(int status, HttpHeaders headers, byte[] body) {
     }
 
     /**
-     * Where the API has what was asked for, if it says that it is elsewhere.
+     * Returns the target of a redirect, if it stays within the API.
      *
-     * @param asked the address of the request
-     * @param api the address of the API, with a slash at its end
+     * @param requested the URL of the request
+     * @param api the base URL of the API, with a trailing slash
      */
-    Optional<URI> moved(URI asked, URI api) {
+    Optional<URI> moved(URI requested, URI api) {
         if (!REDIRECTS.contains(status)) {
             return Optional.empty();
         }
         try {
             return headers.firstValue("Location")
-                    .map(location -> asked.resolve(location).normalize())
+                    .map(location -> requested.resolve(location).normalize())
                     .filter(address -> address.toString().startsWith(api.toString()));
         } catch (IllegalArgumentException e) {
             return Optional.empty();

@@ -1,2 +1,2 @@
-/** Requests to the API of a forge, bounded in time and size. */
+/** Requests to a Git provider's API, bounded in time and size. */
 package dev.ensembled.forge.http;

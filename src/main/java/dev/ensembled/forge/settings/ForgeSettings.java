@@ -10,18 +10,18 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The forge of one source. An invalid setting causes an {@link IllegalArgumentException} that says what to write instead and
- * never contains a secret.
+ * The Git provider settings of one source. An invalid setting causes an {@link IllegalArgumentException} that says how
+ * to correct it and never contains a secret.
  *
- * @param api the address of the API; https, or http on this machine, since the token is sent there
- * @param repository the path of the repository on the forge, such as {@code owner/name}
- * @param credentials the directory with the token, or with the key of a GitHub App, and optionally {@code ca.crt}
- * @param forks whether pull requests from other repositories are planned
- * @param context the first part of the names of the statuses; different for each installation that follows the repository
+ * @param api the base URL of the API; the token is sent there, so it must use https unless it is a loopback address
+ * @param repository the repository path, such as {@code owner/name}
+ * @param credentials the directory with the token or the key of a GitHub App, and optionally {@code ca.crt}
+ * @param forks whether to plan pull requests from forks
+ * @param context the prefix of status names; must differ between installations that follow the same repository
  */
 public record ForgeSettings(Type type, URI api, String repository, Path credentials, boolean forks, String context) {
 
-    /** The kinds of forges. */
+    /** The supported Git providers. */
     public enum Type {
         /** Gitea and Forgejo. */
         GITEA("/api/v1"),
@@ -35,11 +35,11 @@ public record ForgeSettings(Type type, URI api, String repository, Path credenti
         }
 
         /**
-         * The usual address of the API at a host. GitHub serves several enterprises at hosts of its own, and like GitLab it has
-         * another host for SSH at port 443, which passes more firewalls.
+         * Returns the default API URL for a host. GitHub's hosted services have a separate API host. Both GitHub and
+         * GitLab also have an alternative SSH host on port 443, which is mapped to the main host.
          */
-        public URI api(String given) {
-            String server = given.replaceFirst("^ssh\\.(github\\.com)$|^altssh\\.(gitlab\\.com)$", "$1$2");
+        public URI api(String host) {
+            String server = host.replaceFirst("^ssh\\.(github\\.com)$|^altssh\\.(gitlab\\.com)$", "$1$2");
             boolean hosted = this == GITHUB && (server.equals("github.com") || server.endsWith(".ghe.com"));
             return URI.create(hosted ? "https://api." + server : "https://" + server + apiPath);
         }
@@ -60,10 +60,10 @@ public record ForgeSettings(Type type, URI api, String repository, Path credenti
     }
 
     /**
-     * Returns the settings, with defaults that follow from the URL of the repository.
+     * Returns the settings, with defaults derived from the repository URL.
      *
-     * @param api the address of the API; if absent, the usual one at the host of the repository
-     * @param repository its path on the forge; if absent, the path of the URL
+     * @param api the base URL of the API; defaults to the standard URL on the repository's host
+     * @param repository the repository path; defaults to the path of the URL
      */
     public static ForgeSettings of(
             Type type,
@@ -79,12 +79,13 @@ public record ForgeSettings(Type type, URI api, String repository, Path credenti
                             + " is a directory: use the URL of the repository at the Git provider, or remove the setting");
         }
         String server = url.isSsh() ? url.host() : url.server();
-        URI usual = type.api(server);
+        URI defaultApi = type.api(server);
         return new ForgeSettings(
                 type,
                 api.map(ForgeSettings::uri)
-                        .orElseGet(
-                                () -> url.isPlainHttp() ? URI.create("http:" + usual.getSchemeSpecificPart()) : usual),
+                        .orElseGet(() -> url.isPlainHttp()
+                                ? URI.create("http:" + defaultApi.getSchemeSpecificPart())
+                                : defaultApi),
                 repository.orElseGet(url::repositoryPath),
                 credentials,
                 forks,
@@ -112,14 +113,14 @@ public record ForgeSettings(Type type, URI api, String repository, Path credenti
                     "the address of the forge's API (ENSEMBLED_GIT_FORGE_API) has no host, or"
                             + " a user name, a query or a fragment: expected for example \"https://git.example.com/api/v1\"");
         }
-        if (!"https".equals(api.getScheme()) && !("http".equals(api.getScheme()) && isThisMachine(api.getHost()))) {
+        if (!"https".equals(api.getScheme()) && !("http".equals(api.getScheme()) && isLoopback(api.getHost()))) {
             throw new IllegalArgumentException("the address of the forge's API (ENSEMBLED_GIT_FORGE_API) is " + api
                     + ": use https, since the token must not be sent unencrypted");
         }
     }
 
-    /** Only addresses are considered, since a name may resolve to another machine. */
-    private static boolean isThisMachine(String host) {
+    /** Only IP addresses qualify, because a name may resolve to a different machine. */
+    private static boolean isLoopback(String host) {
         try {
             return host.matches("[0-9.]+|\\[[0-9a-fA-F:]+]")
                     && InetAddress.getByName(host).isLoopbackAddress();

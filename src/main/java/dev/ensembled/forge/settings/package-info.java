@@ -1,2 +1,2 @@
-/** Which forge, and how ensembled authenticates there. */
+/** Which Git provider to report to, and how to authenticate there. */
 package dev.ensembled.forge.settings;

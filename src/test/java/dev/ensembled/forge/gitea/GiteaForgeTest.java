@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What Gitea 1.26 says about pull requests; the rest is tested with a real one. */
+/** Tests parsing of Gitea 1.26's pull requests. Everything else is tested against a real Gitea. */
 @Timeout(60)
 class GiteaForgeTest {
     private static final int REPOSITORY = 1;
 
-    /** Whoever can read the repository can push to {@code refs/for/main}, and has the number of the repository then. */
+    /** Anyone with read access can push to {@code refs/for/main}, and such a head has the repository's own id. */
     @ParameterizedTest
     @CsvSource({
         "change, change, 1, change",
@@ -30,7 +30,7 @@ class GiteaForgeTest {
         "change, change, 2, ",
         "change, refs/pull/1/head, -1, ",
     })
-    void branchOfARepositoryIsToldFromOtherHeads(String label, String ref, int repository, String branch)
+    void branchesAreDistinguishedFromOtherHeads(String label, String ref, int repository, String branch)
             throws Exception {
         ObjectNode pull = JsonNodeFactory.instance.objectNode().put("number", 1);
         pull.putObject("head")

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The tokens of a GitHub App, from a server that verifies its signature. */
+/** Tests obtaining a GitHub App's tokens from a server that verifies the App's signature. */
 @Timeout(60)
 class AppCredentialsTest {
     private final FakeClock clock = FakeClock.at(Instant.now());
@@ -79,7 +79,7 @@ class AppCredentialsTest {
     }
 
     @Test
-    void tokenIsForTheRepositoryAndThePermissionsOnly() throws ForgeFailedException {
+    void tokenIsRestrictedToTheRepositoryAndPermissions() throws ForgeFailedException {
         assertThat(installation.issued(credentials.token())).isTrue();
         assertThat(credentials(AppCredentials.CONTENTS).token()).isEqualTo(installation.tokens.get(1));
 
@@ -95,7 +95,7 @@ class AppCredentialsTest {
     }
 
     @Test
-    void tokenIsForTheRepositoryAloneAfterItWasRenamed() throws ForgeFailedException {
+    void tokenIsStillRestrictedAfterARename() throws ForgeFailedException {
         String token = credentials(FakeGitHub.FORMER, AppCredentials.CONTENTS).token();
 
         assertThat(installation.tokens).last().isEqualTo(token);
@@ -181,7 +181,7 @@ class AppCredentialsTest {
     }
 
     @Test
-    void forgeThatIsOverloadedIsTransient() {
+    void overloadIsATransientFailure() {
         server.reply(Reply.error(503, "Service unavailable").with("Retry-After", "7"));
 
         assertThat(failure().kind()).isEqualTo(Kind.TRANSIENT);
@@ -189,7 +189,7 @@ class AppCredentialsTest {
     }
 
     @Test
-    void answerWithoutATokenIsReported() {
+    void responseWithoutATokenIsReported() {
         installation.oddAnswer = Optional.of(FakeGitHub.object().put("expires_at", "2099-01-01T00:00:00Z"));
         assertThat(failure()).hasMessageContaining("without a token");
 
@@ -207,7 +207,7 @@ class AppCredentialsTest {
         "app-id, does not exist",
         "private-key.pem, does not exist",
     })
-    void missingFileIsNamed(String name, String problem) throws IOException {
+    void missingFileIsReported(String name, String problem) throws IOException {
         Files.delete(directory.resolve(name));
 
         assertThat(failure().kind()).isEqualTo(Kind.CREDENTIALS);
@@ -228,7 +228,7 @@ class AppCredentialsTest {
         "private-key.pem, none, is not an RSA private key",
         "private-key.pem, -----BEGIN RSA PRIVATE KEY-----, is not an RSA private key",
     })
-    void unusableFileIsNamedWithoutItsContent(String name, String content, String problem) throws IOException {
+    void unusableFileIsReportedWithoutItsContent(String name, String content, String problem) throws IOException {
         write(name, content);
 
         assertThat(failure().kind()).isEqualTo(Kind.CREDENTIALS);
@@ -237,7 +237,7 @@ class AppCredentialsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"EC", "Ed25519"})
-    void keyOfAnotherAlgorithmIsRefused(String algorithm) throws IOException, GeneralSecurityException {
+    void keyOfAnotherAlgorithmIsRejected(String algorithm) throws IOException, GeneralSecurityException {
         TestApp other = new TestApp(KeyPairGenerator.getInstance(algorithm).generateKeyPair());
         write("private-key.pem", other.pkcs8());
 

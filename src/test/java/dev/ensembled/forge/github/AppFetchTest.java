@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A fetch over HTTPS from Git's own server, with the token of a GitHub App. */
+/** Tests fetching over HTTPS from a real Git server with a GitHub App's token. */
 @Timeout(60)
 @Tag("integration")
 class AppFetchTest {
@@ -107,7 +107,7 @@ class AppFetchTest {
     }
 
     @Test
-    void refusedTokenIsObtainedAgainForTheNextFetch() throws Exception {
+    void rejectedTokenIsReplacedForTheNextFetch() throws Exception {
         app.filesIn(mounted);
         server.requireBasic("x-access-token", token(1));
         repository.fetch(() -> {});
@@ -131,7 +131,7 @@ class AppFetchTest {
     }
 
     @Test
-    void passwordNextToTheFilesOfAnAppIsRefused() throws IOException {
+    void passwordTogetherWithAppFilesIsRejected() throws IOException {
         app.filesIn(mounted);
         Files.writeString(mounted.resolve("password"), "s3cret-one");
 

@@ -15,10 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/**
- * One repository by the REST API of GitHub, as its documentation describes requests and answers. What it does not describe is
- * refused.
- */
+/** A fake of GitHub's REST API for one repository, following its documentation. Undocumented requests are rejected. */
 final class FakeGitHub implements ForgeServer.Api {
     static final String REPOSITORY = "acme/configuration";
     static final long REPOSITORY_ID = 1_296_269;
@@ -85,7 +82,7 @@ final class FakeGitHub implements ForgeServer.Api {
         return comment;
     }
 
-    /** GitHub redirects from the former name of a repository to its number. */
+    /** GitHub redirects from a repository's old name to its id. */
     @Override
     public Reply answer(Request request) {
         String number = "/repositories/" + REPOSITORY_ID;
@@ -159,7 +156,7 @@ final class FakeGitHub implements ForgeServer.Api {
         return request.is("POST", REPO + "/statuses/[0-9a-f]{40}") ? status(request) : Reply.error(404, "Not Found");
     }
 
-    /** All branches whose names begin with the one in the path. */
+    /** Lists the branches whose names start with the prefix in the path. */
     private Reply branches(Request request) {
         String beginning = request.path().replaceFirst(".*?/heads/", "");
         return list(
@@ -191,7 +188,7 @@ final class FakeGitHub implements ForgeServer.Api {
                 : Reply.error(422, "Validation Failed");
     }
 
-    /** The links of GitHub have the number of the repository, and its public address. */
+    /** GitHub's links use the repository's id and the public address. */
     private static Reply list(Request request, List<ObjectNode> elements) {
         String rest = request.path().substring(REPO.length());
         return elements == null

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** An App and its one installation, as GitHub documents them: who has the key gets tokens that are restricted. */
+/** A fake App with one installation, as GitHub documents it: the holder of the key gets restricted tokens. */
 final class FakeInstallation {
     static final long INSTALLATION = 31_415;
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -55,9 +55,9 @@ final class FakeInstallation {
     }
 
     Reply answer(Request request, String jwt) {
-        Optional<String> refused = refused(jwt);
-        if (refused.isPresent()) {
-            return Reply.error(401, refused.get());
+        Optional<String> rejection = rejection(jwt);
+        if (rejection.isPresent()) {
+            return Reply.error(401, rejection.get());
         }
         if (request.is("GET", "/app")) {
             return Reply.of(200, FakeGitHub.object().put("id", id()).put("client_id", TestApp.CLIENT_ID));
@@ -101,8 +101,8 @@ final class FakeInstallation {
         return Reply.of(201, answer);
     }
 
-    /** Why the token of the App is refused; empty if it is accepted. */
-    private Optional<String> refused(String jwt) {
+    /** Returns why the App's JWT is rejected; empty if it is accepted. */
+    private Optional<String> rejection(String jwt) {
         String[] parts = jwt.split("\\.", -1);
         if (parts.length != 3) {
             return Optional.of("A JSON web token could not be decoded");
@@ -117,13 +117,13 @@ final class FakeInstallation {
                     || !signature.verify(Base64.getUrlDecoder().decode(parts[2]))) {
                 return Optional.of("A JSON web token could not be decoded");
             }
-            return refused(claims);
+            return rejection(claims);
         } catch (IOException | GeneralSecurityException e) {
             return Optional.of("A JSON web token could not be decoded");
         }
     }
 
-    private Optional<String> refused(JsonNode claims) {
+    private Optional<String> rejection(JsonNode claims) {
         long now = Instant.now(clock).getEpochSecond();
         String issuer = claims.path("iss").asText();
         if (!issuer.equals(TestApp.ID) && !issuer.equals(TestApp.CLIENT_ID)) {

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The adapter against a server that answers as GitHub documents, with the token of a user and as an App. */
+/** Tests the adapter against a fake GitHub, both with a user's token and as an App. */
 @Timeout(60)
 class GitHubForgeTest {
     private static final String MARKER = "<!-- ensembled:plan -->";
@@ -112,9 +112,9 @@ class GitHubForgeTest {
         assertThat(server.requests()).hasSize(10);
     }
 
-    /** As the documentation of merge queues names their branches. */
+    /** The branch names follow GitHub's merge queue documentation. */
     @Test
-    void groupsOfTheMergeQueueAreListed() throws ForgeFailedException {
+    void mergeGroupsAreListed() throws ForgeFailedException {
         gitHub.branches.put("gh-readonly-queue/release/1.x/pr-7-" + SHA, "d".repeat(40));
         gitHub.branches.put("gh-readonly-queue/main/pr-8-" + SHA, "e".repeat(40));
         gitHub.branches.put("main", SHA);
@@ -125,14 +125,14 @@ class GitHubForgeTest {
     }
 
     @Test
-    void tokenThatMustNotReadBranchesIsEnoughWithoutAMergeQueue() throws ForgeFailedException {
+    void tokenWithoutBranchAccessWorksWithoutAMergeQueue() throws ForgeFailedException {
         server.reply(Reply.error(403, "Resource not accessible by personal access token"));
 
         assertThat(forge(false).mergeGroups("main")).isEmpty();
     }
 
     @Test
-    void idsOfSha256AreReported() {
+    void sha256IdsAreReported() {
         gitHub.addPull(8, "main", "d".repeat(64), FakeGitHub.REPOSITORY_ID);
 
         ForgeFailedException failure = catchThrowableOfType(
@@ -170,7 +170,7 @@ class GitHubForgeTest {
     }
 
     @Test
-    void listThatGitHubMayHaveCutIsAnError() throws ForgeFailedException {
+    void possiblyTruncatedFileListIsAnError() throws ForgeFailedException {
         for (int file = 0; file < 2_999; file++) {
             gitHub.addFile(7, "ensembles/" + file + ".yaml", "modified", null);
         }
@@ -208,10 +208,10 @@ class GitHubForgeTest {
                 .noneMatch(request -> request.startsWith("PATCH") || request.contains("POST /repos"));
     }
 
-    /** The comment of another user, of another App, and of a user through this App. */
+    /** Covers comments by another user, by another App, and by a user through this App. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void commentsOfOthersStayAsTheyAre(boolean asApp) throws ForgeFailedException {
+    void commentsByOthersAreNotChanged(boolean asApp) throws ForgeFailedException {
         gitHub.addComment(7, MARKER + " by another user", FakeGitHub.OTHER_USER, Optional.empty());
         gitHub.addComment(7, MARKER + " by another App", 901, Optional.of(1L));
         ((ObjectNode) gitHub.addComment(7, MARKER + " through the App", 902, Optional.of(gitHub.app.id()))
@@ -245,7 +245,7 @@ class GitHubForgeTest {
 
     @ParameterizedTest
     @CsvSource({"PENDING, pending", "SUCCESS, success", "FAILURE, failure", "CANCELED, error"})
-    void statusHasTheNameThatGitHubKnows(CommitStatus.State state, String name) throws ForgeFailedException {
+    void statusUsesGitHubStateNames(CommitStatus.State state, String name) throws ForgeFailedException {
         forge(true).status(SHA, Optional.of("change"), new CommitStatus("ensembled/plan", state, "2 restarts"));
 
         assertThat(gitHub.statuses).hasSize(1);
@@ -255,7 +255,7 @@ class GitHubForgeTest {
     }
 
     @Test
-    void statusOfAnUnknownCommitIsRefused() {
+    void statusOfAnUnknownCommitIsRejected() {
         CommitStatus status = new CommitStatus("ensembled/plan", CommitStatus.State.SUCCESS, "x".repeat(500));
 
         ForgeFailedException failure = catchThrowableOfType(
@@ -268,7 +268,7 @@ class GitHubForgeTest {
     }
 
     @Test
-    void rotatedTokenIsUsedAtOnce() throws IOException, ForgeFailedException {
+    void rotatedTokenIsUsedImmediately() throws IOException, ForgeFailedException {
         Forge forge = forge(false);
         gitHub.userTokens.clear();
         gitHub.userTokens.add("github_pat_second");
@@ -282,7 +282,7 @@ class GitHubForgeTest {
     }
 
     @Test
-    void refusedTokenOfTheAppIsObtainedAgain() throws ForgeFailedException {
+    void rejectedAppTokenIsReplaced() throws ForgeFailedException {
         Forge forge = forge(true);
         forge.openPullRequests("main");
         gitHub.app.tokens.clear();
@@ -292,7 +292,7 @@ class GitHubForgeTest {
     }
 
     @Test
-    void tokenOfTheAppIsNotObtainedForEver() {
+    void appTokenRenewalIsBounded() {
         Forge forge = forge(true);
         server.reply(Reply.error(401, "Bad credentials"));
 

@@ -15,7 +15,7 @@ class GitHubRepositoryTest {
         "https://acme.ghe.com/a/b, https://api.acme.ghe.com, a/b",
         "https://git.example.org:8443/a/b.git, https://git.example.org:8443/api/v3, a/b",
     })
-    void apiIsFoundByTheUrlOfTheRepository(String url, String api, String name) {
+    void apiUrlIsDerivedFromTheRepositoryUrl(String url, String api, String name) {
         GitHubRepository found = GitHubRepository.of(RemoteUrl.of(url)).orElseThrow();
 
         assertThat(found.api()).hasToString(api);
@@ -30,7 +30,7 @@ class GitHubRepositoryTest {
                 "file:///srv/configuration.git",
                 "https://gitlab.com/group/sub/name.git",
             })
-    void otherUrlsAreNotOfGitHub(String url) {
+    void otherUrlsAreNotGitHubRepositories(String url) {
         assertThat(GitHubRepository.of(RemoteUrl.of(url))).isEmpty();
     }
 }

@@ -10,14 +10,14 @@ import java.security.KeyPairGenerator;
 import java.util.Base64;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 
-/** The key of a GitHub App, in the forms in which it is stored in a file. */
+/** A GitHub App's key, in the supported file formats. */
 record TestApp(KeyPair keys) {
     static final String ID = "4711";
     static final String CLIENT_ID = "Iv23liAbCdEf01234567";
 
     private static TestApp shared;
 
-    /** The same App for all tests, since a key takes long to generate. */
+    /** Returns an App that all tests share, because generating a key is slow. */
     static synchronized TestApp shared() throws GeneralSecurityException {
         if (shared == null) {
             shared = create();
@@ -31,7 +31,7 @@ record TestApp(KeyPair keys) {
         return new TestApp(generator.generateKeyPair());
     }
 
-    /** As GitHub issues it. */
+    /** The format that GitHub issues. */
     String pkcs1() throws IOException {
         StringWriter text = new StringWriter();
         try (JcaPEMWriter pem = new JcaPEMWriter(text)) {
@@ -40,7 +40,7 @@ record TestApp(KeyPair keys) {
         return text.toString();
     }
 
-    /** As most tools convert it. */
+    /** The format that most tools convert to. */
     String pkcs8() {
         return "-----BEGIN PRIVATE KEY-----\n"
                 + Base64.getMimeEncoder(64, new byte[] {'\n'})
@@ -48,7 +48,7 @@ record TestApp(KeyPair keys) {
                 + "\n-----END PRIVATE KEY-----\n";
     }
 
-    /** Writes the files that are required. */
+    /** Writes the required files. */
     AppFiles filesIn(Path directory) throws IOException {
         Files.createDirectories(directory);
         Files.writeString(directory.resolve("app-id"), ID + "\n");

@@ -16,8 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One project by version 4 of the API of GitLab, as its documentation describes requests and answers. What it does not describe
- * is refused.
+ * A fake of GitLab's API version 4 for one project, following its documentation. Undocumented requests are rejected.
  */
 final class FakeGitLab implements ForgeServer.Api {
     static final String REPOSITORY = "acme/platform/configuration";
@@ -30,7 +29,7 @@ final class FakeGitLab implements ForgeServer.Api {
     private static final int USUAL_PAGE = 20;
     private static final Set<String> STATES = Set.of("pending", "running", "success", "failed", "canceled", "skipped");
 
-    /** A status; one that is pending or running is changed, and another one is followed by a new one. */
+    /** A status. A pending or running status is updated in place; otherwise a new one is added. */
     record Status(String sha, String ref, String name, String state, String description) {
         boolean open() {
             return Set.of("pending", "running").contains(state);
@@ -42,7 +41,7 @@ final class FakeGitLab implements ForgeServer.Api {
     final Map<String, List<ObjectNode>> diffs = new HashMap<>();
     final Map<String, List<ObjectNode>> notes = new HashMap<>();
     final List<Status> statuses = new ArrayList<>();
-    /** Of any merge request, the newest first. */
+    /** The pipelines of all merge requests, newest first. */
     final List<ObjectNode> pipelines = new ArrayList<>();
 
     boolean renamed;
@@ -99,7 +98,7 @@ final class FakeGitLab implements ForgeServer.Api {
         return note;
     }
 
-    /** After a rename, GitLab redirects those who read to the number of the project, and has nothing for those who write. */
+    /** After a rename, GitLab redirects reads to the project's id, and responds to writes with 404. */
     @Override
     public Reply answer(Request given) {
         String number = "/projects/" + PROJECT;
@@ -173,7 +172,7 @@ final class FakeGitLab implements ForgeServer.Api {
                 : Reply.error(400, "state does not have a valid value");
     }
 
-    /** The links of GitLab have its public address, which may differ from the one that was asked. */
+    /** GitLab's links use its public address, which may differ from the requested one. */
     private static Reply list(Request request, List<ObjectNode> elements) {
         return elements == null
                 ? Reply.error(404, "404 Not found")

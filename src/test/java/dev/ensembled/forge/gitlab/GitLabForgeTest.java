@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The adapter against a server that answers as GitLab documents. */
+/** Tests the adapter against a fake GitLab. */
 @Timeout(60)
 class GitLabForgeTest {
     private static final String MARKER = "<!-- ensembled:plan -->";
@@ -83,7 +83,7 @@ class GitLabForgeTest {
     }
 
     @Test
-    void mergeRequestWithoutACommitIsLeftOut() throws ForgeFailedException {
+    void mergeRequestWithoutACommitIsOmitted() throws ForgeFailedException {
         gitLab.addMergeRequest(8, "main", SHA, FakeGitLab.PROJECT).putNull("sha");
 
         assertThat(forge.openPullRequests("main")).containsExactly(PULL);
@@ -99,7 +99,7 @@ class GitLabForgeTest {
     }
 
     @Test
-    void idsOfSha256AreReported() {
+    void sha256IdsAreReported() {
         gitLab.addMergeRequest(8, "main", "d".repeat(64), FakeGitLab.PROJECT);
 
         assertThat(catchThrowableOfType(ForgeFailedException.class, () -> forge.openPullRequests("main")))
@@ -131,7 +131,7 @@ class GitLabForgeTest {
     }
 
     @Test
-    void listThatGitLabHasCutIsAnError() {
+    void truncatedFileListIsAnError() {
         gitLab.mergeRequests.get(0).put("changes_count", "1000+");
 
         ForgeFailedException failure = catchThrowableOfType(ForgeFailedException.class, () -> forge.changedFiles(PULL));
@@ -165,7 +165,7 @@ class GitLabForgeTest {
     }
 
     @Test
-    void notesOfOthersAndOfGitLabStayAsTheyAre() throws ForgeFailedException {
+    void systemNotesAndNotesByOthersAreNotChanged() throws ForgeFailedException {
         gitLab.addNote(7, MARKER + " by another user", FakeGitLab.OTHER_USER, false);
         gitLab.addNote(7, "changed the description: " + MARKER, FakeGitLab.USER, true);
         List<String> before = bodies();
@@ -187,7 +187,7 @@ class GitLabForgeTest {
         assertThat(bodies()).hasSize(231).last().isEqualTo(MARKER + "\nsecond");
     }
 
-    /** Otherwise the text of a file could close or merge the merge request in the name of ensembled. */
+    /** Otherwise a file's content could close or merge the merge request on ensembled's behalf. */
     @Test
     void lineThatLooksLikeACommandIsEscaped() throws ForgeFailedException {
         String body = MARKER + "\n/merge\n  /close\nsee a/b\n\n/assign @root";
@@ -207,7 +207,7 @@ class GitLabForgeTest {
 
     @ParameterizedTest
     @CsvSource({"PENDING, pending", "SUCCESS, success", "FAILURE, failed", "CANCELED, canceled"})
-    void statusHasTheNameThatGitLabKnows(State state, String name) throws ForgeFailedException {
+    void statusUsesGitLabStateNames(State state, String name) throws ForgeFailedException {
         forge.status(SHA, Optional.of("change"), new CommitStatus("ensembled/plan", state, "2 restarts"));
 
         assertThat(gitLab.statuses).containsExactly(new Status(SHA, "change", "ensembled/plan", name, "2 restarts"));
@@ -229,7 +229,7 @@ class GitLabForgeTest {
                         new Status(SHA, "change", "ensembled/rollout", "pending", "1 of 1"));
     }
 
-    /** GitLab would attach it to any pipeline of the commit, and refuses it if there is none. */
+    /** GitLab would attach the status to any pipeline of the commit, and rejects it if there is none. */
     @Test
     void commitOfAForkNeedsNoStatus() throws ForgeFailedException {
         PullRequest fork = new PullRequest(7, SHA, Optional.empty());
@@ -239,7 +239,7 @@ class GitLabForgeTest {
         assertThat(gitLab.statuses).isEmpty();
     }
 
-    /** With a pipeline of its own for the branch, the status would not be seen on the merge request, or replace its pipeline. */
+    /** In a separate branch pipeline, the status would either not show on the merge request or replace its pipeline. */
     @Test
     void statusJoinsThePipelineOfTheMergeRequest() throws ForgeFailedException {
         CommitStatus status = new CommitStatus("ensembled/plan", State.SUCCESS, "2 restarts");
@@ -266,7 +266,7 @@ class GitLabForgeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"state is invalid", "Cannot transition status via :drop from :success"})
-    void otherRefusalOfAStatusIsAnError(String message) {
+    void otherRejectionOfAStatusIsAnError(String message) {
         server.reply(Reply.error(400, message));
         CommitStatus status = new CommitStatus("ensembled/plan", State.PENDING, "");
 
@@ -275,7 +275,7 @@ class GitLabForgeTest {
                 .hasMessageContaining(message);
     }
 
-    /** The update of the same status by another client. */
+    /** Another client is updating the same status. */
     @Test
     void concurrentUpdateOfAStatusIsTransient() {
         server.reply(Reply.error(409, "Another update to this commit status is in progress"));
@@ -288,7 +288,7 @@ class GitLabForgeTest {
     }
 
     @Test
-    void rotatedTokenIsUsedAtOnce() throws IOException, ForgeFailedException {
+    void rotatedTokenIsUsedImmediately() throws IOException, ForgeFailedException {
         gitLab.tokens.clear();
         gitLab.tokens.add("glpat-second");
         assertThat(catchThrowableOfType(ForgeFailedException.class, () -> forge.openPullRequests("main"))

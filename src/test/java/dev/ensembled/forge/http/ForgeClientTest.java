@@ -37,11 +37,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The client against a server that answers well or in any other way. */
+/** Tests the client against a server that responds correctly or misbehaves. */
 @Timeout(60)
 class ForgeClientTest {
     private static final String TOKEN = "correct-horse-battery";
-    private static final Duration HURRY = Duration.ofMillis(300);
+    private static final Duration SHORT_TIMEOUT = Duration.ofMillis(300);
 
     private final List<IntNode> numbers =
             IntStream.rangeClosed(1, 250).mapToObj(IntNode::valueOf).toList();
@@ -116,7 +116,7 @@ class ForgeClientTest {
     }
 
     @Test
-    void pagesEndWhenThereAreEnoughElements() throws ForgeFailedException {
+    void paginationStopsAtTheLimit() throws ForgeFailedException {
         assertThat(client.list("numbers?per_page=100", 101)).hasSize(200);
         assertThat(server.requests()).hasSize(2);
     }
@@ -135,14 +135,14 @@ class ForgeClientTest {
     @ValueSource(
             strings = {"<>; rel=\"next\"", "<::%>; rel=next", "<?a b>; rel=\"next\"", "next", "</numbers>; rel=\"next\""
             })
-    void linkThatIsNoPageEndsTheList(String link) throws ForgeFailedException {
+    void invalidLinkEndsTheList(String link) throws ForgeFailedException {
         server.reply(Reply.of(200, JsonNodeFactory.instance.arrayNode().add(1)).with("Link", link));
 
         assertThat(client.list("numbers", 1_000)).hasSize(1);
     }
 
     @Test
-    void pagesWithoutEndAreAnError() {
+    void endlessPaginationIsAnError() {
         server.reply(Reply.of(200, JsonNodeFactory.instance.arrayNode())
                 .with("Link", "<" + links + "?page=2>; rel=\"next\""));
 
@@ -154,11 +154,11 @@ class ForgeClientTest {
     }
 
     @Test
-    void listThatIsNoListIsAnError() {
+    void nonArrayResponseIsAnError() {
         server.reply(Reply.of(200, JsonNodeFactory.instance.objectNode()));
 
         assertThat(catchThrowableOfType(ForgeFailedException.class, () -> client.list("numbers", 10)))
-                .hasMessageContaining("without a list");
+                .hasMessageContaining("did not return a list");
     }
 
     @Test
@@ -172,7 +172,7 @@ class ForgeClientTest {
     }
 
     @Test
-    void refusedCredentialsAreRenewedOnce() throws ForgeFailedException {
+    void rejectedCredentialsAreRenewedOnce() throws ForgeFailedException {
         AtomicReference<String> current = new AtomicReference<>("expired");
         client = new ForgeClient(
                 server.address(),
@@ -200,7 +200,7 @@ class ForgeClientTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"two\nlines", "with\tblank", "tökén"})
-    void tokenWithOtherCharactersIsRefused(String content) throws IOException {
+    void tokenWithInvalidCharactersIsRejected(String content) throws IOException {
         Files.writeString(directory.resolve("token"), content);
 
         assertThat(failure().kind()).isEqualTo(Kind.CREDENTIALS);
@@ -209,7 +209,7 @@ class ForgeClientTest {
     }
 
     @Test
-    void missingTokenFileIsNamed() throws IOException {
+    void missingTokenFileIsReported() throws IOException {
         Files.delete(directory.resolve("token"));
 
         assertThat(failure().kind()).isEqualTo(Kind.CREDENTIALS);
@@ -224,7 +224,7 @@ class ForgeClientTest {
     }
 
     @Test
-    void messageOfTheForgeIsShortenedToOneLine() {
+    void providerMessageIsShortenedToOneLine() {
         server.reply(Reply.error(400, "first\nsecond " + "x".repeat(100_000)));
 
         assertThat(failure().getMessage())
@@ -246,7 +246,7 @@ class ForgeClientTest {
         "502, TRANSIENT, retried",
         "503, TRANSIENT, retried",
     })
-    void statusSaysWhetherToRepeatTheRequest(int status, Kind kind, String toDo) {
+    void statusDeterminesWhetherToRetry(int status, Kind kind, String toDo) {
         server.reply(Reply.error(status, "No."));
 
         ForgeFailedException failure = failure();
@@ -269,7 +269,7 @@ class ForgeClientTest {
         }
     }
 
-    /** GitHub redirects to another path with the number of the repository, Gitea without the server's name. */
+    /** GitHub redirects to a path with the repository's id, and Gitea sends a relative location. */
     @ParameterizedTest
     @CsvSource({"301, true", "302, true", "307, false", "308, false"})
     void renamedRepositoryIsFound(int status, boolean absolute) throws ForgeFailedException {
@@ -294,9 +294,9 @@ class ForgeClientTest {
         assertThat(server.requests()).hasSizeLessThan(5).allMatch(request -> request.equals("GET /former"));
     }
 
-    /** As GitHub documents the errors of a validation, and writes them for some requests. */
+    /** The formats of GitHub's validation errors, both as documented and as sent for some requests. */
     @Test
-    void causeOfAFailedValidationIsNamed() {
+    void causeOfAFailedValidationIsReported() {
         ObjectNode body = JsonNodeFactory.instance.objectNode().put("message", "Validation Failed");
         body.putArray("errors")
                 .add(JsonNodeFactory.instance
@@ -314,7 +314,7 @@ class ForgeClientTest {
 
     @ParameterizedTest
     @CsvSource({"403, 30, 30", "429, 30, 30", "503, 30, 30", "429, 0, 1", "429, -5, 1", "429, 1000000000, 3600"})
-    void forgeSaysHowLongToWait(int status, String seconds, int expected) {
+    void retryAfterIsHonored(int status, String seconds, int expected) {
         server.reply(Reply.error(status, "Slow down").with("Retry-After", seconds));
 
         assertThat(failure().kind()).isEqualTo(Kind.TRANSIENT);
@@ -322,7 +322,7 @@ class ForgeClientTest {
     }
 
     @Test
-    void timeWithoutMeaningIsNotWaitedFor() {
+    void invalidRetryAfterIsIgnored() {
         server.reply(Reply.error(429, "Slow down").with("Retry-After", "99999999999999999999"));
 
         assertThat(failure().kind()).isEqualTo(Kind.TRANSIENT);
@@ -330,7 +330,7 @@ class ForgeClientTest {
     }
 
     @Test
-    void usedUpRequestsAreWaitedForUntilTheReset() {
+    void exhaustedRateLimitWaitsUntilTheReset() {
         server.reply(Reply.error(403, "API rate limit exceeded")
                 .with("X-RateLimit-Remaining", "0")
                 .with("X-RateLimit-Reset", "" + (Instant.now().getEpochSecond() + 600)));
@@ -341,7 +341,7 @@ class ForgeClientTest {
 
     @ParameterizedTest
     @ValueSource(ints = {403, 429})
-    void rateLimitWithoutATimeIsWaitedForAMinute(int status) {
+    void rateLimitWithoutResetTimeWaitsOneMinute(int status) {
         server.reply(Reply.error(status, "You have exceeded a secondary rate limit."));
 
         assertThat(failure().kind()).isEqualTo(Kind.TRANSIENT);
@@ -350,8 +350,8 @@ class ForgeClientTest {
 
     @ParameterizedTest
     @EnumSource(names = {"DRIP", "HANG"})
-    void answerWithoutEndTimesOut(Behaviour behaviour) {
-        client = client(HURRY);
+    void endlessResponseTimesOut(Behaviour behaviour) {
+        client = client(SHORT_TIMEOUT);
         server.behave(behaviour);
 
         ForgeFailedException failure = failure();
@@ -361,23 +361,23 @@ class ForgeClientTest {
     }
 
     @Test
-    void answerThatIsTooLargeIsNotReadToItsEnd() {
+    void oversizedResponseIsNotReadCompletely() {
         server.behave(Behaviour.FLOOD);
 
         assertThat(failure()).hasMessageContaining("more than 8 MiB");
     }
 
     @Test
-    void brokenAndForeignAnswersAreNamed() {
+    void truncatedAndNonJsonResponsesAreReported() {
         server.behave(Behaviour.BREAK_OFF);
         assertThat(failure().kind()).isEqualTo(Kind.TRANSIENT);
 
         server.behave(Behaviour.GARBAGE);
-        assertThat(failure()).hasMessageContaining("something else than JSON");
+        assertThat(failure()).hasMessageContaining("a response that is not JSON");
     }
 
     @Test
-    void deeplyNestedAnswerIsRefused() {
+    void deeplyNestedResponseIsRejected() {
         JsonNode nested = IntNode.valueOf(1);
         for (int depth = 0; depth < 200; depth++) {
             nested = JsonNodeFactory.instance.arrayNode().add(nested);
@@ -397,7 +397,7 @@ class ForgeClientTest {
     }
 
     @Test
-    void slashAtTheEndOfTheAddressMakesNoDifference() throws ForgeFailedException {
+    void trailingSlashInTheApiUrlIsIgnored() throws ForgeFailedException {
         client = new ForgeClient(
                 URI.create(server.address() + "//"),
                 () -> Map.of("Authorization", "Bearer " + TOKEN),

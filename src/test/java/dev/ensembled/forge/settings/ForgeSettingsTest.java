@@ -35,7 +35,7 @@ class ForgeSettingsTest {
         "GITEA,  https://git.example.com:3000/team/config.git, https://git.example.com:3000/api/v1,   team/config",
         "GITEA,  ssh://git@git.example.com:2222/team/config,   https://git.example.com/api/v1,        team/config",
     })
-    void addressesFollowFromTheUrlOfTheRepository(ForgeSettings.Type type, String url, String api, String repository) {
+    void defaultsAreDerivedFromTheRepositoryUrl(ForgeSettings.Type type, String url, String api, String repository) {
         ForgeSettings settings = of(type, url, null, null);
 
         assertThat(settings.api()).hasToString(api);
@@ -51,7 +51,7 @@ class ForgeSettingsTest {
         "https://git.example.com/api?token=x,     query",
         "git.example.com,                         has no host",
     })
-    void unsafeAddressIsRefusedWithoutRepeatingASecret(String api, String message) {
+    void unsafeAddressIsRejectedWithoutRepeatingASecret(String api, String message) {
         assertThatThrownBy(() -> of(ForgeSettings.Type.GITEA, "https://git.example.com/a/b", api, null))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(message)
@@ -61,7 +61,7 @@ class ForgeSettingsTest {
     }
 
     @Test
-    void apiOfARepositoryWithoutTlsIsOnThisMachineOnly() {
+    void plainHttpRepositoryHasAnApiOnlyOnLoopback() {
         assertThat(of(ForgeSettings.Type.GITEA, "http://127.0.0.1:3000/a/b.git", null, null)
                         .api())
                 .hasToString("http://127.0.0.1:3000/api/v1");
@@ -71,7 +71,7 @@ class ForgeSettingsTest {
     }
 
     @Test
-    void plainHttpStaysOnThisMachine() {
+    void plainHttpApiIsAllowedOnLoopback() {
         assertThat(of(ForgeSettings.Type.GITEA, "https://git.example.com/a/b", "http://127.0.0.1:3000/api/v1", null)
                         .api())
                 .hasToString("http://127.0.0.1:3000/api/v1");
@@ -86,7 +86,7 @@ class ForgeSettingsTest {
     }
 
     @Test
-    void directoryHasNoForge() {
+    void fileUrlCannotHaveAGitProvider() {
         assertThatThrownBy(() -> of(ForgeSettings.Type.GITEA, "file:///srv/config.git", null, null))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("ENSEMBLED_GIT_FORGE_TYPE");
