@@ -32,7 +32,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jboss.logging.Logger;
 
-/** Makes backups, and knows which ones there are. Thread-safe. */
+/** Takes backups, and tracks which backups exist. Thread-safe. */
 final class BackupMaker {
     private static final Logger LOG = Logger.getLogger(BackupMaker.class);
 
@@ -58,7 +58,10 @@ final class BackupMaker {
         this.known = state.perEnsemble();
     }
 
-    /** Returns what is known now; empty if the last report holds. Reads the list of the destination from time to time. */
+    /**
+     * Returns the current backup status; empty if the last reported one still applies. Periodically re-lists the
+     * destination.
+     */
     Optional<BackupStatus> status(Desired desired, EnsembleStatus reported) {
         BackupSpec spec = desired.spec().backup();
         if (spec == null) {
@@ -70,35 +73,39 @@ final class BackupMaker {
             if (before == null) {
                 return KnownBackups.reported(spec.destination(), last);
             }
-            boolean moves = !before.destination().equals(spec.destination())
+            boolean destinationChanged = !before.destination().equals(spec.destination())
                     && before.status().running() == null;
-            return moves
+            return destinationChanged
                     ? KnownBackups.reported(
                             spec.destination(), new BackupStatus(null, null, null, last.handledRequest()))
                     : before;
         });
         Instant time = clock.instant();
         KnownBackups reading = now.reading(time);
-        if (now.isToBeRead(time) && known.replace(desired.id(), now, reading)) {
+        if (now.needsRefresh(time) && known.replace(desired.id(), now, reading)) {
             jobs.read(() -> read(desired.id(), spec, reading));
         }
-        return Optional.of(now).filter(KnownBackups::asked).map(KnownBackups::status);
+        return Optional.of(now).filter(KnownBackups::loaded).map(KnownBackups::status);
     }
 
-    /** Before the first reading no backup is made, so it is the time to remove what a process before this one left behind. */
+    /**
+     * Lists the backups. No backup runs before the first listing, so that is the time to clean up after the previous
+     * daemon.
+     */
     private void read(EnsembleId id, BackupSpec spec, KnownBackups begun) {
         try {
-            if (!begun.asked()) {
+            if (!begun.loaded()) {
                 data.clean(id);
             }
             List<Backup> found =
                     catalog(id, spec).list().stream().map(BackupRecord::backup).toList();
-            // A backup that was made meanwhile may not be in the list
+            // A backup that completed in the meantime may be missing from the list.
             update(id, before -> before.hasSameBackups(begun) ? before.found(found) : before);
         } catch (IOException | RuntimeException e) {
-            String reason = logged(id, "the list of the backups cannot be read", e);
-            // Later on, the list of before holds, and a backup may well succeed
-            update(id, before -> before.asked() ? before : before.failed(clock.instant(), reason));
+            String reason = logFailure(id, "the list of the backups cannot be read", e);
+            // Only a failed first listing is reported. Later, the previous list stays valid, and backups may still
+            // succeed.
+            update(id, before -> before.loaded() ? before : before.failed(clock.instant(), reason));
         }
     }
 
@@ -110,12 +117,12 @@ final class BackupMaker {
                 .map(Server.Serving::version)
                 .findFirst();
         if (committed.isEmpty() || version.isEmpty()) {
-            return new Outcome.Blocked(Gate.BACKUP, "no server serves whose data could be copied");
+            return new Outcome.Blocked(Gate.BACKUP, "no server is serving, so the data cannot be copied");
         }
         EnsembleId id = desired.id();
         KnownBackups before = known.get(id);
-        Instant asked = clock.instant();
-        known.computeIfPresent(id, (key, last) -> last.begun(asked, step.request()));
+        Instant startedAt = clock.instant();
+        known.computeIfPresent(id, (key, last) -> last.begun(startedAt, step.request()));
         if (jobs.tryBackUp(() -> backUp(desired, committed.get(), version.get(), step))) {
             changed.accept(id);
             return new Outcome.Applied();
@@ -128,13 +135,13 @@ final class BackupMaker {
             throws InterruptedException {
         EnsembleId id = desired.id();
         BackupSpec spec = desired.spec().backup();
-        String began = clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
+        String startTime = clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
         try {
             Catalog catalog = catalog(id, spec);
             Backup made = EvictedException.retrying(() -> {
                 try (Copy copy = data.copy(desired, committed)) {
                     Backup begun = new Backup(
-                            began,
+                            startTime,
                             null,
                             copy.result().znodes(),
                             null,
@@ -153,12 +160,14 @@ final class BackupMaker {
             update(id, before -> before.made(made));
             prune(id, spec, catalog);
         } catch (IOException | RuntimeException | Error e) {
-            String reason = logged(id, "the backup failed", e);
+            String reason = logFailure(id, "the backup failed", e);
             update(id, before -> before.failed(clock.instant(), reason));
         }
     }
 
-    /** The rules of a bucket may protect backups from whoever has the key of the daemon, so that this is no failure of the backup. */
+    /**
+     * A failure here does not fail the backup: a bucket policy may deliberately stop the daemon from deleting backups.
+     */
     private void prune(EnsembleId id, BackupSpec spec, Catalog catalog) {
         try {
             List<Backup> kept = catalog.prune(spec);
@@ -175,7 +184,7 @@ final class BackupMaker {
         return new Catalog(destinations.named(spec.destination()), id, clock);
     }
 
-    private static String logged(EnsembleId id, String what, Throwable failure) {
+    private static String logFailure(EnsembleId id, String what, Throwable failure) {
         String reason = Objects.requireNonNullElseGet(failure.getMessage(), failure::toString);
         LogEntry.of(what).with(LogKey.ENSEMBLE, id).with(LogKey.REASON, reason).warn(LOG);
         return what + ": " + reason;

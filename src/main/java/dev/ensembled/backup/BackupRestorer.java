@@ -37,30 +37,33 @@ import java.util.function.Consumer;
 import org.jboss.logging.Logger;
 
 /**
- * Puts backups on the volumes of servers. A restore that failed is tried again, after a minute at first; at once if the spec changes, or a person
- * asks again. Thread-safe.
+ * Restores backups to the servers' volumes. A failed restore is retried with backoff, starting at one minute, or
+ * immediately if the spec changes or the user asks again. Thread-safe.
  */
 final class BackupRestorer {
     private static final Logger LOG = Logger.getLogger(BackupRestorer.class);
-    private static final Duration FIRST_PAUSE = Duration.ofMinutes(1);
-    private static final int MOST_DOUBLINGS = 4;
+    private static final Duration INITIAL_BACKOFF = Duration.ofMinutes(1);
+    private static final int MAX_DOUBLINGS = 4;
 
     private final Destinations destinations;
     private final EnsembleData data;
     private final Jobs jobs;
     private final Clock clock;
     private final Consumer<EnsembleId> changed;
-    private final PerEnsemble<Begun> begun;
+    private final PerEnsemble<Attempt> attempts;
     private final PerEnsemble<Cleanup> cleanups;
     private final PerEnsemble<Check> lastCheck;
 
-    /** The last attempt to remove what a cancelled restore left behind. */
+    /** The state of the last attempt to clean up after a cancelled restore. */
     private enum Cleanup {
         BEGUN,
         FAILED
     }
 
-    /** For what a restore was begun: a change of the spec or another request may remove what made it fail, and more can be checked once a rollback has stopped the servers. */
+    /**
+     * What triggered a restore. A different cause calls for a new attempt: a spec change or new request may fix the
+     * failure, and more can be checked once a rollback has stopped the servers.
+     */
     private record Cause(long generation, String request, boolean stopsServers) {
         static Cause of(Desired desired, EnsembleStatus reported) {
             Memory memory = reported.memory();
@@ -71,13 +74,13 @@ final class BackupRestorer {
     }
 
     /**
-     * A restore of this process, and how it stands since then.
+     * A restore started by this process, with its state and the time of the last state change.
      *
-     * @param failures in a row
+     * @param failures the number of consecutive failures
      */
-    private record Begun(RestoreSource from, Cause cause, Filling filling, Instant since, int failures) {
+    private record Attempt(RestoreSource from, Cause cause, Filling filling, Instant since, int failures) {
         Instant retryAt() {
-            return since.plus(FIRST_PAUSE.multipliedBy(1L << Math.min(MOST_DOUBLINGS, Math.max(1, failures) - 1)));
+            return since.plus(INITIAL_BACKOFF.multipliedBy(1L << Math.min(MAX_DOUBLINGS, Math.max(1, failures) - 1)));
         }
     }
 
@@ -93,25 +96,25 @@ final class BackupRestorer {
         this.jobs = jobs;
         this.clock = clock;
         this.changed = changed;
-        this.begun = state.perEnsemble(jobs::endRestore);
+        this.attempts = state.perEnsemble(jobs::cancelRestore);
         this.cleanups = state.perEnsemble();
         this.lastCheck = state.perEnsemble();
     }
 
     Filling state(Desired desired, EnsembleStatus reported) {
-        RestoreSource wanted = reported.memory().wantedData().orElse(null);
-        if (wanted == null && begun.remove(desired.id()) != null) {
-            // It goes on if somebody has deleted the resource meanwhile, which exists again without this memory
-            jobs.endRestore(desired.id());
+        RestoreSource source = reported.memory().wantedData().orElse(null);
+        if (source == null && attempts.remove(desired.id()) != null) {
+            // The restore may still be running if the resource was deleted and recreated without this status.
+            jobs.cancelRestore(desired.id());
         }
         cleanAfterCancellation(desired.id(), reported);
-        return Optional.ofNullable(begun.get(desired.id()))
-                .filter(last -> last.from().equals(wanted) && !isToBeRepeated(last, Cause.of(desired, reported)))
-                .map(Begun::filling)
+        return Optional.ofNullable(attempts.get(desired.id()))
+                .filter(last -> last.from().equals(source) && !shouldRetry(last, Cause.of(desired, reported)))
+                .map(Attempt::filling)
                 .orElse(Filling.NOT_BEGUN);
     }
 
-    /** A daemon that was killed during the check has left its pods on the volumes, and no later attempt removes them. */
+    /** A daemon killed during the check leaves pods attached to the volumes, and no later attempt would remove them. */
     private void cleanAfterCancellation(EnsembleId id, EnsembleStatus reported) {
         Memory memory = reported.memory();
         boolean mayBeCancelled =
@@ -140,7 +143,7 @@ final class BackupRestorer {
         }
     }
 
-    private boolean isToBeRepeated(Begun last, Cause now) {
+    private boolean shouldRetry(Attempt last, Cause now) {
         return switch (last.filling().state()) {
             case FAILED ->
                 !last.retryAt().isAfter(clock.instant()) || !last.cause().equals(now);
@@ -174,24 +177,25 @@ final class BackupRestorer {
 
     private void begin(Desired desired, EnsembleStatus reported, RestoreSource from, String what, Work<Filling> work) {
         EnsembleId id = desired.id();
-        int failures = Optional.ofNullable(begun.get(id))
+        int failures = Optional.ofNullable(attempts.get(id))
                 .filter(last -> last.from().equals(from) && last.filling().state() != State.CHECKED)
-                .map(Begun::failures)
+                .map(Attempt::failures)
                 .orElse(0);
         Filling running = new Filling(State.RUNNING, what);
         Cause cause = Cause.of(desired, reported);
-        Begun run = new Begun(from, cause, running, clock.instant(), failures);
-        begun.put(id, run);
+        Attempt run = new Attempt(from, cause, running, clock.instant(), failures);
+        attempts.put(id, run);
         changed.accept(id);
         jobs.restore(id, () -> {
-            Filling ended = ended(desired, from, work);
-            // Not if the next restore has begun meanwhile
-            begun.replace(id, run, new Begun(from, cause, ended, clock.instant(), failures + 1));
+            Filling result = runToCompletion(desired, from, work);
+            // Has no effect if a newer restore has started in the meantime.
+            attempts.replace(id, run, new Attempt(from, cause, result, clock.instant(), failures + 1));
             changed.accept(id);
         });
     }
 
-    private Filling ended(Desired desired, RestoreSource from, Work<Filling> work) throws InterruptedException {
+    private Filling runToCompletion(Desired desired, RestoreSource from, Work<Filling> work)
+            throws InterruptedException {
         try {
             return EvictedException.retrying(work);
         } catch (IOException | RuntimeException | Error e) {
@@ -204,10 +208,10 @@ final class BackupRestorer {
         }
     }
 
-    private Filling fill(Desired desired, DataStep.FillVolumes step, Found found)
+    private Filling fill(Desired desired, DataStep.FillVolumes step, RestoreData found)
             throws IOException, InterruptedException {
         long epoch = requireEpoch(step.epoch(), found);
-        // A check reads the whole file twice, while the ensemble is down, so the last one holds for one attempt.
+        // A check reads the whole file twice while the ensemble is down, so reuse the last check for one attempt.
         Check check = lastCheck.remove(desired.id());
         if (check == null || !check.sha256().equals(found.sha256())) {
             check = Check.of(found);
@@ -221,8 +225,8 @@ final class BackupRestorer {
         return new Filling(State.DONE, "", epoch);
     }
 
-    /** Returns the epoch with which the servers start from this data. */
-    private static long requireEpoch(long planned, Found found) throws IOException {
+    /** Returns the epoch in which the servers start from this data. */
+    private static long requireEpoch(long planned, RestoreData found) throws IOException {
         Optional<String> overflow = Epochs.overflow(planned, found.stored().zxid());
         if (overflow.isPresent()) {
             throw new IOException(overflow.get());
@@ -230,58 +234,63 @@ final class BackupRestorer {
         return Epochs.forData(planned, found.stored().zxid());
     }
 
-    /** Data from which the servers of the spec can start, unless it is damaged. */
-    private record Found(String name, String sha256, Snapshot stored) {}
+    /** Data that the spec's servers can start from, unless it is damaged. */
+    private record RestoreData(String name, String sha256, Snapshot stored) {}
 
-    private interface Use {
-        Filling apply(Found found) throws IOException, InterruptedException;
+    private interface DataAction {
+        Filling apply(RestoreData found) throws IOException, InterruptedException;
     }
 
-    /** @param keepsTemplate whether the servers come back with an older pod template than that of the spec */
-    private Filling withData(Desired desired, RestoreSource from, boolean keepsTemplate, Use use)
+    /**
+     * Opens the data to restore, and passes it to {@code use}.
+     *
+     * @param keepsTemplate whether the servers restart with an older pod template than the spec's
+     */
+    private Filling withData(Desired desired, RestoreSource from, boolean keepsTemplate, DataAction use)
             throws IOException, InterruptedException {
         if (from instanceof Recovery recovery) {
             try (Copy copy = data.copyOfVolumes(desired, recovery.source())) {
                 String name = "member " + recovery.source() + " at zxid 0x" + copy.zxid();
-                return use.apply(new Found(name, copy.result().sha256(), copy));
+                return use.apply(new RestoreData(name, copy.result().sha256(), copy));
             }
         }
         return withBackup(desired, (RestoreSpec) from, keepsTemplate, use);
     }
 
-    private Filling withBackup(Desired desired, RestoreSpec from, boolean keepsTemplate, Use use)
+    private Filling withBackup(Desired desired, RestoreSpec from, boolean keepsTemplate, DataAction use)
             throws IOException, InterruptedException {
         EnsembleId id = from.ensemble() == null ? desired.id() : EnsembleId.of(from.ensemble());
         if (!id.namespace().equals(desired.id().namespace())
                 && !destinations.shared().contains(from.destination())) {
             throw new IOException("it belongs to the namespace " + id.namespace() + ", and the destination "
                     + from.destination()
-                    + " is not shared between namespaces: whoever runs ensembled can set shared: true"
+                    + " is not shared between namespaces: the administrator of ensembled can set shared: true"
                     + " in the file of ENSEMBLED_BACKUPS");
         }
         Catalog catalog = new Catalog(destinations.named(from.destination()), id, clock);
-        // A person who asks for a backup has accepted what is lost since then, and no more
-        boolean isAsked = from.ensemble() == null
+        // A user who requests a specific backup accepts losing the writes since then, so never fall back to an older
+        // one.
+        boolean exact = from.ensemble() == null
                 && !from.backup().equals(RestoreSpec.LATEST)
                 && !from.equals(desired.spec().restore());
-        BackupRecord found = isAsked ? catalog.at(from.backup()) : catalog.get(from.backup());
+        BackupRecord found = exact ? catalog.at(from.backup()) : catalog.get(from.backup());
         requireReadable(found, desired.spec());
         if (keepsTemplate && !found.settings().isEmpty()) {
             throw new IOException(
                     "its data needs " + String.join(" and ", found.settings().keySet())
                             + ", which the servers may lack while a change is pending: finish or revert that change first");
         }
-        return use.apply(new Found(id + " " + found.backup().time(), found.sha256(), catalog.open(found)));
+        return use.apply(new RestoreData(id + " " + found.backup().time(), found.sha256(), catalog.open(found)));
     }
 
     /**
-     * Data that was read to its end. A damaged file is rejected here, before any volume is touched.
+     * The result of reading the data completely, which rejects a damaged file before any volume is touched.
      *
-     * @param bytes its size without sessions
+     * @param bytes the size without sessions
      */
     private record Check(String sha256, long bytes) {
-        static Check of(Found found) throws IOException {
-            // The checksum comes first: a damaged length of a znode could ask for more memory than the daemon has.
+        static Check of(RestoreData found) throws IOException {
+            // Verify the checksum first: a corrupt znode length could request more memory than the daemon has.
             try (InputStream content = found.stored().open()) {
                 content.transferTo(OutputStream.nullOutputStream());
             }
@@ -291,7 +300,7 @@ final class BackupRestorer {
         }
     }
 
-    /** What servers start from when their data goes back in time (docs/invariants.md, rule 15). */
+    /** A snapshot without sessions, as required when data goes back in time (docs/invariants.md, rule 15). */
     private record WithoutSessions(Snapshot stored, long bytes) implements Snapshot {
         @Override
         public String zxid() {

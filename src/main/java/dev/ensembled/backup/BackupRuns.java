@@ -15,7 +15,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Makes and restores backups in threads of its own. What it knows is lost with the process, and found again in the destinations.
+ * Runs backups and restores in background threads. Its state is in memory, and is rebuilt from the destinations after a
+ * restart.
  */
 public final class BackupRuns implements BackupJobs, AutoCloseable {
     private final BooleanSupplier leads;
@@ -24,10 +25,10 @@ public final class BackupRuns implements BackupJobs, AutoCloseable {
     private final BackupRestorer restorer;
 
     /**
-     * Creates an instance that has begun nothing.
+     * Creates an idle instance.
      *
-     * @param leads whether this replica acts; if not, nothing is read or written
-     * @param changed is told the ensemble of which more is known
+     * @param leads whether this replica is active; if not, nothing is read or written
+     * @param changed called with an ensemble whose backup or restore state has changed
      */
     public BackupRuns(
             Destinations destinations,
@@ -65,7 +66,7 @@ public final class BackupRuns implements BackupJobs, AutoCloseable {
         return new Outcome.Applied();
     }
 
-    /** Ends what is being done: nothing of it counts as a backup. */
+    /** Aborts running jobs. An aborted backup is never listed. */
     @Override
     public void close() {
         jobs.close();

@@ -4,17 +4,17 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * A snapshot that exists beside the servers until it is closed.
+ * A temporary snapshot that is kept next to the servers until it is closed.
  *
- * @param content opens the file where it is
- * @param end removes it
+ * @param content opens the file
+ * @param end deletes the file
  */
 public record Copy(CopyScript.Result result, Content content, Runnable end) implements Snapshot, AutoCloseable {
 
-    /** Where the file is. */
+    /** Provides access to the file. */
     @FunctionalInterface
     public interface Content {
-        /** Opens the file, from its beginning each time. */
+        /** Opens a new stream from the start of the file. */
         InputStream open() throws IOException;
     }
 

@@ -6,26 +6,27 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
-/** The script {@code copy.sh}, by which each platform copies the data of an ensemble and proves the copy. */
+/** The script {@code copy.sh}, which both platforms use to copy an ensemble's data and verify the copy. */
 public final class CopyScript {
     /**
-     * The id of the server that receives the data. It is above those of all members: a member closes a connection from a lower id, and connects
-     * itself to the address of that id, which it does not know. ZooKeeper allows no higher id where TTL znodes are enabled.
+     * The id of the server that receives the data. It must be higher than all member ids: a member closes a connection
+     * from a lower id and dials back, but does not know this server's address. With TTL znodes enabled, ZooKeeper
+     * allows no higher id.
      */
     public static final int LEARNER = 254;
 
-    /** The directory of the backup in the one of the data. */
+    /** The name of the backup directory within the data directory. */
     public static final String DIRECTORY = "backup";
 
-    /** The file there that exists when the copy is complete. */
+    /** The file in {@link #DIRECTORY} that appears when the copy is complete. */
     public static final String RESULT = "result";
 
     private CopyScript() {}
 
     /**
-     * What the script has written to the file {@link #RESULT}.
+     * The content of the {@link #RESULT} file.
      *
-     * @param znodes that a server had after it started from this snapshot, and from nothing else
+     * @param znodes the znode count of a server that was started from this snapshot alone
      */
     public record Result(String zxid, long znodes, long bytes, String sha256) {
         /** Parses the content of the file. */
@@ -37,12 +38,12 @@ public final class CopyScript {
             return new Result(words[0], Long.parseLong(words[1]), Long.parseLong(words[2]), words[3]);
         }
 
-        /** Returns the content of the snapshot as it is read from its place. If it is not what was proven, its end is an exception. */
+        /** Wraps the snapshot's stream, so that it throws at its end if the content differs from the verified copy. */
         public InputStream verified(InputStream content) {
             return new VerifiedStream(content, bytes, sha256);
         }
 
-        /** The name of the snapshot. */
+        /** The file name of the snapshot. */
         public String file() {
             return "snapshot." + zxid + ".gz";
         }
@@ -53,9 +54,9 @@ public final class CopyScript {
         return text(CopyScript.class, "copy.sh");
     }
 
-    /** Returns the text of another script, which is in the package of a class. */
-    public static String text(Class<?> beside, String name) {
-        try (InputStream script = beside.getResourceAsStream(name)) {
+    /** Returns the text of a script in the package of {@code owner}. */
+    public static String text(Class<?> owner, String name) {
+        try (InputStream script = owner.getResourceAsStream(name)) {
             return new String(script.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -7,35 +7,36 @@ import java.io.IOException;
 import java.util.Set;
 
 /**
- * Copies the data of an ensemble, and replaces it, on the platform on which its servers run. Calls block until they are done; a thread that is
- * interrupted ends its call, and nothing of it stays behind. Messages of exceptions are for people, and say what to do. An
- * {@link EvictedException} means that the call, or the reading of its copy, was disrupted and may be repeated.
+ * Copies and replaces an ensemble's data on the platform where its servers run. Calls block until they complete; an
+ * interrupt aborts the call and leaves nothing behind. Exception messages are shown to users, and say what to do. An
+ * {@link EvictedException} means that the call, or reading its copy, was disrupted and can be retried.
  */
 public interface EnsembleData {
     /**
-     * Has a server receive the data from the leader, which is no member and never becomes one, and proves what it received: another server
-     * starts from it, alone.
+     * Copies the data from the leader to a temporary server that never becomes a member, and verifies the copy by
+     * starting a standalone server from it.
      *
-     * @param committed the membership
+     * @param committed the committed membership
      */
     Copy copy(Desired desired, Membership committed) throws IOException, InterruptedException;
 
-    /** Makes and proves the same kind of copy from the volumes of a member that does not run. They are only read. */
+    /** Makes and verifies the same kind of copy from the volumes of a stopped member, without modifying them. */
     Copy copyOfVolumes(Desired desired, int member) throws IOException, InterruptedException;
 
     /**
-     * Replaces the data on the volumes of servers, none of which runs. What was there is put aside. Afterwards each member starts by itself, with this
-     * data and this membership. May be repeated after it was ended at any point.
+     * Replaces the data on the volumes of stopped servers, and moves the old data aside. Each member then starts with
+     * this data and membership. Safe to repeat after being aborted at any point.
      *
-     * @param servers the ids of the members to fill, and of others that have volumes: they wait until they may join
-     * @param epoch with which the servers begin
+     * @param servers the ids of the members to restore, and of other servers with volumes, which wait until they may
+     *     join
+     * @param epoch the epoch in which the servers start
      */
     void fill(Desired desired, Set<Integer> servers, Membership membership, long epoch, Snapshot snapshot)
             throws IOException, InterruptedException;
 
-    /** Fails if the volumes of these servers, none of which runs, are out of reach for {@link #fill}. Writes none of them. */
+    /** Fails if {@link #fill} could not reach the volumes of these stopped servers. Writes nothing to them. */
     void requireVolumes(Desired desired, Set<Integer> servers) throws IOException, InterruptedException;
 
-    /** Removes what a call left behind that was ended with its process. */
+    /** Cleans up after a call whose process was killed. */
     void clean(EnsembleId ensemble) throws IOException;
 }

@@ -4,21 +4,24 @@ import java.io.IOException;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** The pod of a backup or restore was evicted or deleted, as by a drain. Nothing is wrong with the data, so the work starts again at once. */
+/**
+ * The pod of a backup or restore was evicted or deleted, for example by a node drain. The data is fine, so the work is
+ * retried immediately.
+ */
 public final class EvictedException extends IOException {
-    /** A drain of several nodes can hit more than one attempt. Something that removes every pod must show up as a failure. */
+    /** Draining several nodes can hit more than one attempt, but constant evictions must surface as a failure. */
     private static final int ATTEMPTS = 3;
 
     public EvictedException(String message) {
         super(message);
     }
 
-    /** Work that may be repeated. */
+    /** Work that is safe to retry. */
     interface Work<T> {
         T run() throws IOException, InterruptedException;
     }
 
-    /** Runs the work, and repeats it after an eviction. */
+    /** Runs the work, and retries it after an eviction. */
     static <T> T retrying(Work<T> work) throws IOException, InterruptedException {
         for (int attempt = 1; ; attempt++) {
             try {

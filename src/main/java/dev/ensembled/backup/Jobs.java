@@ -10,57 +10,60 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** The threads of backups and restores. Only some backups are made at the same time, since most ensembles have the same schedule. */
+/** The threads for backups and restores. Concurrent backups are limited, since most ensembles share a schedule. */
 final class Jobs implements AutoCloseable {
-    private static final int BACKUPS_AT_ONCE = 4;
-    private static final int READINGS_AT_ONCE = 2;
-    private static final Duration LONGEST_END = Duration.ofSeconds(5);
+    private static final int MAX_CONCURRENT_BACKUPS = 4;
+    private static final int MAX_CONCURRENT_LISTINGS = 2;
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
-    private final Semaphore free = new Semaphore(BACKUPS_AT_ONCE);
-    private final ExecutorService backups = threads(BACKUPS_AT_ONCE, "backup");
-    private final ExecutorService readings = threads(READINGS_AT_ONCE, "backup-list");
+    private final Semaphore backupPermits = new Semaphore(MAX_CONCURRENT_BACKUPS);
+    private final ExecutorService backups = threads(MAX_CONCURRENT_BACKUPS, "backup");
+    private final ExecutorService listings = threads(MAX_CONCURRENT_LISTINGS, "backup-list");
     private final Map<EnsembleId, Thread> restores = new ConcurrentHashMap<>();
 
-    /** Ends when its thread is interrupted. */
+    /** A task that stops when its thread is interrupted. */
     interface Job {
         void run() throws InterruptedException;
     }
 
-    private static ExecutorService threads(int most, String name) {
-        return Executors.newFixedThreadPool(most, work -> {
+    private static ExecutorService threads(int count, String name) {
+        return Executors.newFixedThreadPool(count, work -> {
             Thread thread = new Thread(work, name);
             thread.setDaemon(true);
             return thread;
         });
     }
 
-    void read(Runnable reading) {
-        readings.execute(reading);
+    void read(Runnable listing) {
+        listings.execute(listing);
     }
 
-    /** Begins a backup, unless there are enough already: one that waited here would begin at a time at which it must not. */
+    /**
+     * Starts a backup unless the limit is reached. Backups are not queued: a queued backup could start at an unsafe
+     * time.
+     */
     boolean tryBackUp(Job backup) {
-        boolean begins = free.tryAcquire();
-        if (begins) {
+        boolean acquired = backupPermits.tryAcquire();
+        if (acquired) {
             backups.execute(() -> {
                 try {
-                    untilInterrupted(backup);
+                    runUntilInterrupted(backup);
                 } finally {
-                    free.release();
+                    backupPermits.release();
                 }
             });
         }
-        return begins;
+        return acquired;
     }
 
-    /** Restores an ensemble, after the restore before it has ended, which has become pointless. */
+    /** Starts a restore, after cancelling the ensemble's previous restore and waiting for it to terminate. */
     void restore(EnsembleId ensemble, Job restore) {
-        restores.compute(ensemble, (id, former) -> {
+        restores.compute(ensemble, (id, previous) -> {
             Thread next = new Thread(
-                    () -> untilInterrupted(() -> {
+                    () -> runUntilInterrupted(() -> {
                         try {
-                            if (former != null) {
-                                end(former);
+                            if (previous != null) {
+                                cancelAndAwait(previous);
                             }
                             restore.run();
                         } finally {
@@ -74,13 +77,13 @@ final class Jobs implements AutoCloseable {
         });
     }
 
-    /** Waits for the end whatever happens: two restores must not write to the same volumes. */
-    private static void end(Thread former) throws InterruptedException {
+    /** Keeps waiting even if interrupted, because two restores must not write to the same volumes. */
+    private static void cancelAndAwait(Thread previous) throws InterruptedException {
         boolean interrupted = false;
-        former.interrupt();
-        while (former.isAlive()) {
+        previous.interrupt();
+        while (previous.isAlive()) {
             try {
-                former.join();
+                previous.join();
             } catch (InterruptedException e) {
                 interrupted = true;
             }
@@ -90,12 +93,12 @@ final class Jobs implements AutoCloseable {
         }
     }
 
-    /** Ends the restore of an ensemble, if there is one. */
-    void endRestore(EnsembleId ensemble) {
+    /** Cancels an ensemble's restore, if one is running. */
+    void cancelRestore(EnsembleId ensemble) {
         Optional.ofNullable(restores.get(ensemble)).ifPresent(Thread::interrupt);
     }
 
-    private static void untilInterrupted(Job job) {
+    private static void runUntilInterrupted(Job job) {
         try {
             job.run();
         } catch (InterruptedException e) {
@@ -105,13 +108,13 @@ final class Jobs implements AutoCloseable {
 
     @Override
     public void close() {
-        readings.shutdownNow();
+        listings.shutdownNow();
         backups.shutdownNow();
         restores.values().forEach(Thread::interrupt);
-        untilInterrupted(() -> {
-            if (backups.awaitTermination(LONGEST_END.toMillis(), TimeUnit.MILLISECONDS)) {
+        runUntilInterrupted(() -> {
+            if (backups.awaitTermination(SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 for (Thread restore : restores.values()) {
-                    restore.join(LONGEST_END.toMillis());
+                    restore.join(SHUTDOWN_TIMEOUT.toMillis());
                 }
             }
         });

@@ -11,35 +11,36 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What is known of the backups of one ensemble. Immutable.
+ * The cached backup state of one ensemble. Immutable.
  *
- * @param destination in which they are
- * @param asked whether this process has an answer of the destination, or knows why there is none; until then, the last report holds
- * @param readAt when its list was read last
+ * @param destination the name of the destination
+ * @param loaded whether this process has got a response or an error from the destination; until then, the last reported
+ *     status applies
+ * @param readAt when the destination was last listed
  */
-record KnownBackups(String destination, boolean asked, Instant readAt, BackupStatus status) {
-    /** Others may delete backups, or add some of before. */
-    private static final Duration READING_INTERVAL = Duration.ofHours(1);
+record KnownBackups(String destination, boolean loaded, Instant readAt, BackupStatus status) {
+    /** The list is refreshed periodically, because others may delete backups or add old ones. */
+    private static final Duration REFRESH_INTERVAL = Duration.ofHours(1);
 
-    /** Above the number that a spec can keep; there are more where none can be deleted. */
-    private static final int MOST = 150;
+    /** More than a spec can retain. Backups exceed this only if they cannot be deleted. */
+    private static final int MAX_LISTED = 150;
 
     static KnownBackups reported(String destination, BackupStatus last) {
         return new KnownBackups(
                 destination,
                 false,
                 Instant.EPOCH,
-                // A backup that was running has ended with the previous daemon, so its request is open again.
+                // A running backup died with the previous daemon, so its request is pending again.
                 new BackupStatus(
                         last.backups(), null, last.failed(), last.running() == null ? last.handledRequest() : null));
     }
 
-    boolean isToBeRead(Instant now) {
-        return status.running() == null && !readAt.plus(READING_INTERVAL).isAfter(now);
+    boolean needsRefresh(Instant now) {
+        return status.running() == null && !readAt.plus(REFRESH_INTERVAL).isAfter(now);
     }
 
     KnownBackups reading(Instant now) {
-        return new KnownBackups(destination, asked, now, status);
+        return new KnownBackups(destination, loaded, now, status);
     }
 
     boolean hasSameBackups(KnownBackups other) {
@@ -58,7 +59,7 @@ record KnownBackups(String destination, boolean asked, Instant readAt, BackupSta
     KnownBackups made(Backup backup) {
         return with(new BackupStatus(
                 Stream.concat(status.backups().stream(), Stream.of(backup))
-                        .skip(Math.max(0, status.backups().size() + 1 - MOST))
+                        .skip(Math.max(0, status.backups().size() + 1 - MAX_LISTED))
                         .toList(),
                 null,
                 null,

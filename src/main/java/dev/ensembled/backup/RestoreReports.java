@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Carries out a restore while a client reads how far it is. */
+/** Runs a subtree restore and streams its progress to a client. */
 public record RestoreReports(SubtreeRestores restores, SubtreeRequest request) {
     /** A connection without traffic is closed after 10 s (quarkus.http.idle-timeout). */
     private static final int REPORT_SECONDS = 2;
@@ -19,9 +19,9 @@ public record RestoreReports(SubtreeRestores restores, SubtreeRequest request) {
     private static final ObjectMapper JSON = new JsonMapper();
 
     /**
-     * Writes reports as JSON, one in each line, until the restore is done.
+     * Writes one JSON report per line until the restore is done.
      *
-     * @throws IOException if the client is away; the restore ends then
+     * @throws IOException if the client disconnects, which cancels the restore
      */
     public void write(OutputStream out) throws IOException {
         AtomicReference<SubtreeReport> latest = new AtomicReference<>(SubtreeReport.NONE);
@@ -51,7 +51,7 @@ public record RestoreReports(SubtreeRestores restores, SubtreeRequest request) {
             return latest.get().failed(String.valueOf(e.getCause().getMessage()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return latest.get().failed("the daemon ends: repeat the command");
+            return latest.get().failed("the daemon is shutting down: repeat the command");
         }
     }
 }

@@ -4,16 +4,16 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * The data of an ensemble as one file: a snapshot that a ZooKeeper server wrote while nothing changed its data, compressed by the server
- * itself ({@code snapshot.compression.method=gz}). A server reads the file as it is.
+ * An ensemble's data as a single file: a snapshot that a ZooKeeper server wrote while its data was not changing,
+ * compressed by the server itself ({@code snapshot.compression.method=gz}). A server can read the file as is.
  */
 public interface Snapshot {
-    /** Of the last transaction in it, in hexadecimal without a prefix: the file is called {@code snapshot.ZXID.gz}. */
+    /** The last transaction's id, in hexadecimal without a prefix. The file is named {@code snapshot.ZXID.gz}. */
     String zxid();
 
     /** The size of the file. */
     long bytes();
 
-    /** Opens the file, from its beginning each time. An end before its size is an exception. */
+    /** Opens a new stream from the start of the file. The stream throws if the file is truncated. */
     InputStream open() throws IOException;
 }

@@ -11,18 +11,19 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a person wants back from a backup. The person has to annotate the ensemble with the {@linkplain #permission() permission} first:
- * so the API server decides whether that person may change the ensemble, and has it in its audit log, whatever the credentials are.
+ * A request to restore a subtree from a backup. The user must first annotate the ensemble with the {@linkplain
+ * #permission() permission}. That way the API server authorizes the change and records it in its audit log, whatever
+ * credentials the user has.
  *
  * @param backup the time of the backup
- * @param path the znode at the top of the part
- * @param create whether missing znodes are created; otherwise they are only counted
- * @param overwrite whether those that differ are replaced
- * @param secret a random text that only this client knows, since others may read the annotation
+ * @param path the root znode of the subtree
+ * @param create whether to create missing znodes; otherwise they are only counted
+ * @param overwrite whether to replace znodes that differ
+ * @param secret a random string known only to this client, because others can read the annotation
  */
 public record SubtreeRequest(
         String namespace, String name, String backup, String path, boolean create, boolean overwrite, String secret) {
-    private static final int SHORTEST_SECRET = 16;
+    private static final int MIN_SECRET_LENGTH = 16;
 
     public EnsembleId id() {
         return new EnsembleId(namespace, name);
@@ -32,7 +33,7 @@ public record SubtreeRequest(
         return new SubtreePart(path, create, overwrite);
     }
 
-    /** Returns the value of the request {@value Requests#RESTORE_PATH}. */
+    /** Returns the value for the {@value Requests#RESTORE_PATH} request annotation. */
     public String permission() {
         String change = overwrite ? "overwrite" : create ? "create" : "compare";
         return String.join(" ", backup, change, path, hash(secret));
@@ -47,11 +48,11 @@ public record SubtreeRequest(
         }
     }
 
-    /** Returns why this is no request; empty if it is one. */
+    /** Returns why the request is invalid; empty if it is valid. */
     Optional<String> refusal() {
         boolean complete =
                 Stream.of(namespace, name, backup, path, secret).allMatch(text -> text != null && !text.isBlank());
-        return complete && secret.length() >= SHORTEST_SECRET
+        return complete && secret.length() >= MIN_SECRET_LENGTH
                 ? part().refusal()
                 : Optional.of("the request is not complete: use a client of the same version as the daemon");
     }

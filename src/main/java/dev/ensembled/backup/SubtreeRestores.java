@@ -26,25 +26,25 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jboss.logging.Logger;
 
-/** Brings back parts of backups into running ensembles, as people ask for it. Thread-safe. */
+/** Restores subtrees from backups into running ensembles, on request. Thread-safe. */
 public final class SubtreeRestores {
     private static final Logger LOG = Logger.getLogger(SubtreeRestores.class);
 
-    /** Each reads a whole backup, and keeps a server busy. */
-    private static final int AT_ONCE = 2;
+    /** Each restore reads a whole backup, and keeps a server busy. */
+    private static final int MAX_CONCURRENT = 2;
 
-    private final Semaphore free = new Semaphore(AT_ONCE);
+    private final Semaphore permits = new Semaphore(MAX_CONCURRENT);
     private final Destinations destinations;
     private final EnsembleStore store;
     private final Platform platform;
     private final Function<EnsembleId, List<String>> passwords;
     private final Clock clock;
 
-    /** A request that is not carried out, with the reason. */
-    public static final class RefusedException extends Exception {
+    /** The restore request was rejected; the message says why. */
+    public static final class RestoreRejectedException extends Exception {
         private static final long serialVersionUID = 1;
 
-        RefusedException(String message) {
+        RestoreRejectedException(String message) {
             super(message);
         }
     }
@@ -52,7 +52,7 @@ public final class SubtreeRestores {
     /**
      * Creates an instance.
      *
-     * @param passwords returns the passwords of the super user of an ensemble, the newest first
+     * @param passwords returns an ensemble's super user passwords, newest first
      */
     public SubtreeRestores(
             Destinations destinations,
@@ -67,8 +67,8 @@ public final class SubtreeRestores {
         this.clock = clock;
     }
 
-    /** Whether the annotation that permits the request has arrived. */
-    public boolean isPermitted(SubtreeRequest request) throws RefusedException {
+    /** Whether the ensemble has the annotation that permits the request. */
+    public boolean isPermitted(SubtreeRequest request) throws RestoreRejectedException {
         return ensemble(request)
                 .requests()
                 .restorePath()
@@ -77,21 +77,21 @@ public final class SubtreeRestores {
     }
 
     /**
-     * Carries out a request that is permitted.
+     * Runs a permitted request.
      *
-     * @param progress is told how far it is after each part of the work
-     * @throws IOException with a message for people
+     * @param progress called with a report as the restore proceeds
+     * @throws IOException with a message for the user
      */
     public SubtreeReport restore(SubtreeRequest request, Consumer<SubtreeReport> progress)
-            throws RefusedException, IOException, InterruptedException {
+            throws RestoreRejectedException, IOException, InterruptedException {
         StoredEnsemble ensemble = ensemble(request);
-        if (!free.tryAcquire()) {
-            throw new RefusedException("other restores are going on: try again when they are done");
+        if (!permits.tryAcquire()) {
+            throw new RestoreRejectedException("other restores are running: try again when they are done");
         }
         try {
             return restore(ensemble, request, progress);
         } finally {
-            free.release();
+            permits.release();
         }
     }
 
@@ -114,15 +114,16 @@ public final class SubtreeRestores {
         return report;
     }
 
-    private StoredEnsemble ensemble(SubtreeRequest request) throws RefusedException {
+    private StoredEnsemble ensemble(SubtreeRequest request) throws RestoreRejectedException {
         Optional<String> refusal = request.refusal();
         if (refusal.isPresent()) {
-            throw new RefusedException(refusal.get());
+            throw new RestoreRejectedException(refusal.get());
         }
-        return store.get(request.id()).orElseThrow(() -> new RefusedException("there is no ensemble " + request.id()));
+        return store.get(request.id())
+                .orElseThrow(() -> new RestoreRejectedException("there is no ensemble " + request.id()));
     }
 
-    /** Not the leader if there is another one: it has the writes of all clients to order. */
+    /** Prefers a server other than the leader, which is busy ordering the writes of all clients. */
     private HostPort server(StoredEnsemble ensemble) throws IOException {
         try {
             return platform.observe(Desired.of(ensemble), ensemble.status(), ReadMode.CACHED).members().stream()

@@ -1,5 +1,5 @@
 /**
- * Backups: made beside the servers of an ensemble, proven by a server that starts from them, and kept in a destination of the
- * installation; and how they are restored. The platforms implement {@link dev.ensembled.backup.EnsembleData}.
+ * Takes and restores backups. A backup is copied from an ensemble's servers, verified by starting a server from it, and
+ * stored in one of the installation's destinations. The platforms implement {@link dev.ensembled.backup.EnsembleData}.
  */
 package dev.ensembled.backup;

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.ensembled.backup.RestoreReports;
 import dev.ensembled.backup.SubtreeRequest;
 import dev.ensembled.backup.SubtreeRestores;
-import dev.ensembled.backup.SubtreeRestores.RefusedException;
+import dev.ensembled.backup.SubtreeRestores.RestoreRejectedException;
 import dev.ensembled.client.Logins;
 import dev.ensembled.reconciler.cycle.RetryLaterException;
 import dev.ensembled.reconciler.spec.model.SafeText;
@@ -63,7 +63,7 @@ public class RestoreResource {
                 throw ApiUser.failure(
                         Status.FORBIDDEN, "the annotation ensembled.dev/restore-path does not permit this request");
             }
-        } catch (RefusedException e) {
+        } catch (RestoreRejectedException e) {
             throw ApiUser.failure(Status.BAD_REQUEST, e.getMessage());
         } catch (RetryLaterException e) {
             throw ApiUser.failure(Status.SERVICE_UNAVAILABLE, e.getMessage());

@@ -69,7 +69,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Backups in a directory, of data that no server has. */
+/** Tests backups and restores with a directory destination and fake data. */
 class BackupRunsTest {
     private static final EnsembleId KAFKA = new EnsembleId("streaming", "kafka");
     private static final byte[] DATA = snapshot("all the data");
@@ -81,7 +81,7 @@ class BackupRunsTest {
     private final InMemoryState state = new InMemoryState();
     private BackupRuns runs;
 
-    /** Data of one transaction; a copy fails while {@code problem} is set. */
+    /** Fake data with one transaction. A copy fails while {@code problem} is set. */
     private static final class FakeData implements EnsembleData {
         private volatile String problem;
         private volatile String filled;
@@ -238,7 +238,7 @@ class BackupRunsTest {
     }
 
     @Test
-    void backupIsListedAlsoByTheNextDaemon() {
+    void backupIsStillListedAfterARestart() {
         Backup made = backUp("default");
         runs.close();
         runs = new BackupRuns(
@@ -280,7 +280,7 @@ class BackupRunsTest {
 
     /** A failure would cancel a rollback. */
     @Test
-    void evictionIsNoFailureOfABackupACheckOrAFill() {
+    void evictionDoesNotFailABackupCheckOrRestore() {
         data.evictions.set(2);
         backUp("default");
 
@@ -305,7 +305,7 @@ class BackupRunsTest {
                 .contains("the pod was evicted");
     }
 
-    /** A destination such as a bucket whose rules protect backups from whoever has the key of the daemon. */
+    /** A destination like a bucket whose policy forbids the daemon to delete backups. */
     private record Undeletable(Destination real, CountDownLatch tried) implements Destination {
         @Override
         public void write(String key, Content content, long size) throws IOException {
@@ -330,7 +330,7 @@ class BackupRunsTest {
     }
 
     @Test
-    void backupCountsAlsoWhereOlderOnesCannotBeDeleted() throws Exception {
+    void backupSucceedsEvenIfOldBackupsCannotBeDeleted() throws Exception {
         // Given a backup that the spec does not keep
         Undeletable destination = new Undeletable(
                 Destinations.of(Optional.empty(), Optional.of(dir.resolve("default")))
@@ -352,12 +352,12 @@ class BackupRunsTest {
                         .build());
         await(kafka, status -> status.backups().size() == 1);
 
-        // When another one is made, and the first one cannot be deleted
+        // When a new backup is taken, and the first cannot be deleted
         runs.begin(kafka, serving(), new DataStep.BackUp(Optional.empty(), Optional.empty()));
         destination.tried().await();
         runs.close();
 
-        // Then it did not fail
+        // Then the new backup still succeeds
         assertThat(await(kafka, status -> status.backups().size() == 2).failed())
                 .isNull();
     }
@@ -371,7 +371,7 @@ class BackupRunsTest {
     }
 
     @Test
-    void replicaThatFollowsKnowsNothing() {
+    void standbyReplicaReportsNothing() {
         try (BackupRuns follower = new BackupRuns(
                 new Destinations(Map.of(), Set.of()), data, () -> false, state, Clock.systemUTC(), id -> {})) {
             assertThat(follower.observe(desired(KAFKA, keepingIn("default")), EnsembleStatus.empty()))
@@ -380,7 +380,7 @@ class BackupRunsTest {
     }
 
     @Test
-    void ensembleOfAnotherNamespaceBeginsWithTheBackupOfASharedDestination() {
+    void sharedBackupCanBeRestoredIntoAnotherNamespace() {
         backUp("default");
 
         assertThat(restored(new EnsembleId("test", "copy"), keepingIn("default"), "default")
@@ -414,7 +414,7 @@ class BackupRunsTest {
 
     @ParameterizedTest
     @CsvSource({"5, 2147483000, restore a backup into a new", "2147483000, 0, restore an older backup into a new"})
-    void overflowOfTheEpochIsRefusedByTheCheckAndByTheFill(long ofBackup, long ofStatus, String todo)
+    void overflowOfTheEpochIsRejectedByTheCheckAndByTheFill(long ofBackup, long ofStatus, String todo)
             throws IOException {
         storeBackup(0, ofBackup);
         EnsembleStatus status = fill(ofStatus).recordIn(EnsembleStatus.empty(), serving());
@@ -463,7 +463,7 @@ class BackupRunsTest {
         "streaming, own, 3.9.5, false, 'add spec.config.extendedTypesEnabled: true'",
         "streaming, default, 3.9.5, true, 'has no backup of streaming/kafka'"
     })
-    void backupThatCannotBeUsedIsRefusedWithWhatToDo(
+    void unusableBackupIsRejectedWithAdvice(
             String namespace, String destination, String version, boolean extended, String todo) {
         backUp("own");
         EnsembleSpec spec = SpecSketch.of(3)
@@ -477,7 +477,7 @@ class BackupRunsTest {
         assertThat(filling.state()).isEqualTo(Filling.State.FAILED);
         assertThat(filling.detail()).contains(todo);
         assertThat(data.filled).isNull();
-        // It is tried again later, and at once with another spec
+        // The restore is retried later, or immediately if the spec changes.
         Desired changed = Desired.of(copy, spec, 2);
         assertThat(runs.observe(changed, restoring(destination)).filling().state())
                 .isEqualTo(Filling.State.NOT_BEGUN);
@@ -492,7 +492,7 @@ class BackupRunsTest {
         assertThat(restored(KAFKA, keepingIn("own"), "own").detail()).contains("the content is damaged");
     }
 
-    /** Damage after the check shows who reads the file next: the platform, or another check. */
+    /** Damaging the file after the check reveals who reads it next: the platform, or a second check. */
     @Test
     void checkedBackupIsNotCheckedAgainUntilAnAttemptHasFailed() throws Exception {
         backUp("own");
@@ -518,7 +518,7 @@ class BackupRunsTest {
     }
 
     @Test
-    void leftoversOfACancelledRestoreAreRemovedAlsoIfTheFirstAttemptsFail() {
+    void cleanupAfterACancelledRestoreIsRetried() {
         data.hasLeftovers = true;
         data.failingCleanups.set(2);
         Desired withoutBackups = desired(KAFKA, SpecSketch.of(3).build());
@@ -531,9 +531,9 @@ class BackupRunsTest {
         });
     }
 
-    /** As after somebody has deleted the resource: the new one does not remember the restore, and begins to start servers. */
+    /** Simulates a deleted and recreated resource, which does not remember the restore and starts its servers. */
     @Test
-    void restoreThatIsForgottenEnds() throws Exception {
+    void forgottenRestoreIsCancelled() throws Exception {
         backUp("own");
         data.hangs = true;
         begin(desired(KAFKA, keepingIn("own")), "own");
@@ -585,7 +585,7 @@ class BackupRunsTest {
     }
 
     @Test
-    void requestWhoseBackupEndedWithThePreviousDaemonIsOpenAgain() throws IOException {
+    void requestIsPendingAgainIfItsBackupDiedWithThePreviousDaemon() throws IOException {
         Desired kafka = desired(KAFKA, keepingIn("own"));
         Desired solr = desired(new EnsembleId("search", "solr"), keepingIn("own"));
         EnsembleStatus interrupted = reported("{\"running\": \"2026-01-01T00:00:00Z\", \"handledRequest\": \"now\"}");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What {@code copy.sh} makes of the data that a learner has left, with real servers that read it. */
+/** Tests how {@code copy.sh} processes the data that a learner received, with real servers reading it. */
 @Timeout(120)
 @Tag("integration")
 class CopyScriptTest {
@@ -74,16 +74,18 @@ class CopyScriptTest {
                 "dd if=/dev/zero of=$snapshot bs=9 seek=99 count=1 conv=notrunc | proves the snapshot has ended",
                 ": >$snapshot | instead of 300000005"
             })
-    void damagedSnapshotIsNoBackup(String damage, String message) throws Exception {
+    void damagedSnapshotFailsTheBackup(String damage, String message) throws Exception {
         assertThat(run(damage)).isEqualTo(1);
 
         assertThat(dir.resolve("last-words")).content().contains(message).doesNotContain("java.", "Exception");
         assertThat(data.resolve("backup/result")).doesNotExist();
     }
 
-    /** The servers that write and prove the snapshot must not take such znodes for those of sessions that have ended. */
+    /**
+     * The servers that write and verify the snapshot must not mistake these for ephemeral znodes of expired sessions.
+     */
     @Test
-    void znodesWithTimeToLiveOfVersion353AreKept() throws Exception {
+    void version353TtlZnodesAreKept() throws Exception {
         Files.writeString(
                 Files.createDirectory(data.resolve("ensembled")).resolve("zoo.cfg"), "emulate353TTLNodes=true\n");
 
@@ -94,7 +96,7 @@ class CopyScriptTest {
                 .isEqualTo(znodes);
     }
 
-    /** Runs the script with a learner that has received everything, and damages the snapshot before it is proven. */
+    /** Runs the script with a fully synced learner, and damages the snapshot before it is verified. */
     private int run(String damage) throws Exception {
         String server =
                 """

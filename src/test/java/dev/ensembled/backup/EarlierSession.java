@@ -12,9 +12,9 @@ import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 
-/** A session with an ephemeral znode, from before a backup. It outlasts any test, so only a restore can end it. */
+/** A session with an ephemeral znode, opened before a backup. It outlasts any test, so only a restore can end it. */
 public final class EarlierSession implements AutoCloseable {
-    /** The servers need it as their maxSessionTimeout. */
+    /** The servers' maxSessionTimeout must be set to this value. */
     public static final int TIMEOUT_MILLIS = 3_600_000;
 
     private static final String PATH = "/earlier";
@@ -38,7 +38,7 @@ public final class EarlierSession implements AutoCloseable {
         return connecting;
     }
 
-    /** Fails unless this server lacks the znode, and tells a client with this session that it has expired. */
+    /** Asserts that the server no longer has the znode, and reports this session as expired. */
     public void requireEndedAt(String server) throws IOException, InterruptedException, KeeperException {
         ZooKeeper reader = connect(server);
         try {

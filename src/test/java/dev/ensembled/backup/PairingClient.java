@@ -15,14 +15,14 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 
-/** Writes all the time: always two znodes in one transaction, so that half of one is detected. */
+/** A client that continuously writes pairs of znodes, one pair per transaction, to detect partial transactions. */
 public final class PairingClient implements AutoCloseable {
     private static final String ROOT = "/pairs";
     private static final String TTL = "/ttl";
 
     private final ZooKeeper client;
     private final Thread writer = new Thread(this::write, "pairing-client");
-    private volatile boolean ends;
+    private volatile boolean stopped;
     private final AtomicInteger acknowledged = new AtomicInteger();
     private final AtomicInteger failed = new AtomicInteger();
     private volatile long longestNanos;
@@ -31,7 +31,7 @@ public final class PairingClient implements AutoCloseable {
         this.client = client;
     }
 
-    /** Creates a TTL znode, and begins to write. */
+    /** Creates a TTL znode, and starts writing. */
     public static PairingClient at(String servers) throws IOException, InterruptedException, KeeperException {
         ZooKeeper client = connect(servers);
         client.create(ROOT, null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
@@ -63,7 +63,7 @@ public final class PairingClient implements AutoCloseable {
 
     private void write() {
         try {
-            while (!ends) {
+            while (!stopped) {
                 long begin = System.nanoTime();
                 try {
                     String name = "%08d".formatted(acknowledged.get());
@@ -71,7 +71,7 @@ public final class PairingClient implements AutoCloseable {
                     acknowledged.incrementAndGet();
                     longestNanos = Math.max(longestNanos, System.nanoTime() - begin);
                 } catch (KeeperException.NodeExistsException e) {
-                    // The answer to the attempt before was lost.
+                    // The response to the previous attempt was lost.
                     acknowledged.incrementAndGet();
                 } catch (KeeperException e) {
                     failed.incrementAndGet();
@@ -97,12 +97,12 @@ public final class PairingClient implements AutoCloseable {
         return failed.get();
     }
 
-    /** The longest time that an acknowledged write has taken. */
+    /** The duration of the slowest acknowledged write. */
     public long longestMillis() {
         return TimeUnit.NANOSECONDS.toMillis(longestNanos);
     }
 
-    /** How many pairs a server has; fails if it has half of one, or no TTL znode. */
+    /** Counts the pairs on a server. Fails if a pair is incomplete or the TTL znode is missing. */
     public static int pairsAt(String server) throws IOException, InterruptedException, KeeperException {
         ZooKeeper reader = connect(server);
         try {
@@ -119,20 +119,20 @@ public final class PairingClient implements AutoCloseable {
         }
     }
 
-    /** Deletes all that clients wrote, as a person does at the wrong path. */
+    /** Deletes everything that clients wrote, like a user deleting the wrong path. */
     public static void deleteAll(String server) throws IOException, InterruptedException, KeeperException {
-        ZooKeeper person = connect(server);
+        ZooKeeper admin = connect(server);
         try {
-            ZKUtil.deleteRecursive(person, ROOT, 1000);
-            person.delete(TTL, -1);
+            ZKUtil.deleteRecursive(admin, ROOT, 1000);
+            admin.delete(TTL, -1);
         } finally {
-            person.close(1_000);
+            admin.close(1_000);
         }
     }
 
-    /** Ends the writes. */
+    /** Stops writing. */
     public void stop() {
-        ends = true;
+        stopped = true;
         writer.interrupt();
         try {
             writer.join(TimeUnit.SECONDS.toMillis(30));

@@ -374,7 +374,7 @@ class SubtreeRestoreTest {
                 if (permitted) {
                     new RestoreReports(restores, request).write(exchange.getResponseBody());
                 }
-            } catch (SubtreeRestores.RefusedException e) {
+            } catch (SubtreeRestores.RestoreRejectedException e) {
                 throw new IOException(e);
             }
         });

@@ -18,14 +18,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * What is known of a backup, as the JSON beside its snapshot.
+ * A backup's metadata, stored as JSON next to its snapshot.
  *
- * @param format the version of these fields
- * @param ensemble whose data it is, as {@code NAMESPACE/NAME}
- * @param sha256 of the snapshot, in hexadecimal
- * @param settings without which servers lose the data, or cannot read it
- * @param predecessors the times of the last backups of ensembles that had the same name before, which are kept: if a lost ensemble is created
- *     again without its data, its first backups are worth nothing
+ * @param format the version of this format
+ * @param ensemble the ensemble, as {@code NAMESPACE/NAME}
+ * @param sha256 the snapshot's checksum, in hexadecimal
+ * @param settings the settings that servers need to read the data without loss
+ * @param predecessors the times of the last backups of earlier ensembles with the same name. These are retained,
+ *     because the first backups of an ensemble that was recreated without its data are worthless.
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -37,7 +37,7 @@ public record BackupRecord(
         SortedMap<String, String> settings,
         List<String> predecessors) {
     static final int FORMAT = 1;
-    private static final int MOST_PREDECESSORS = 3;
+    private static final int MAX_PREDECESSORS = 3;
     private static final ObjectMapper JSON = new JsonMapper();
 
     public BackupRecord {
@@ -45,7 +45,11 @@ public record BackupRecord(
         predecessors = predecessors == null ? List.of() : List.copyOf(predecessors);
     }
 
-    /** @param last the record of the backup before; empty if there is none */
+    /**
+     * Creates the metadata for a new backup.
+     *
+     * @param last the metadata of the previous backup, if any
+     */
     static BackupRecord of(
             EnsembleId ensemble,
             Backup backup,
@@ -57,13 +61,13 @@ public record BackupRecord(
         return new BackupRecord(FORMAT, ensemble.toString(), backup, sha256, new TreeMap<>(settings), predecessors);
     }
 
-    /** The zxid of an ensemble never goes back, not even by a restore. */
+    /** An ensemble's zxid never decreases, even with a restore, so a lower zxid means that it was recreated. */
     private List<String> predecessorsOf(Backup next) {
         if (Zxid.parse(next.zxid()) >= Zxid.parse(backup.zxid())) {
             return predecessors;
         }
         return Stream.concat(predecessors.stream(), Stream.of(backup.time()))
-                .skip(Math.max(0, predecessors.size() + 1 - MOST_PREDECESSORS))
+                .skip(Math.max(0, predecessors.size() + 1 - MAX_PREDECESSORS))
                 .toList();
     }
 
@@ -72,9 +76,9 @@ public record BackupRecord(
     }
 
     /**
-     * Reads a record.
+     * Parses a metadata file.
      *
-     * @throws IOException if it is not one that this version can use; the message says why
+     * @throws IOException if this version cannot use the file; the message says why
      */
     static BackupRecord of(byte[] json) throws IOException {
         BackupRecord read;

@@ -25,8 +25,9 @@ import java.util.SortedMap;
 import org.jboss.logging.Logger;
 
 /**
- * The backups of one ensemble in a destination. Each is a snapshot, {@code NAMESPACE/NAME/20261224T030000Z.snapshot.gz}, and a record beside
- * it, {@code 20261224T030000Z.json}, which is written last and deleted first: without it, there is no backup. Thread-safe.
+ * The backups of one ensemble in a destination. Each consists of a snapshot, {@code
+ * NAMESPACE/NAME/20261224T030000Z.snapshot.gz}, and a metadata file, {@code 20261224T030000Z.json}. A backup exists
+ * only if its metadata file does, so that file is written last and deleted first. Thread-safe.
  */
 public final class Catalog {
     private static final Logger LOG = Logger.getLogger(Catalog.class);
@@ -34,8 +35,8 @@ public final class Catalog {
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
     private static final String SNAPSHOT = ".snapshot.gz";
     private static final String RECORD = ".json";
-    private static final int LARGEST_RECORD = 64 * 1024;
-    private static final int MOST = 200;
+    private static final int MAX_RECORD_BYTES = 64 * 1024;
+    private static final int MAX_LISTED = 200;
 
     private final Destination destination;
     private final EnsembleId ensemble;
@@ -50,11 +51,11 @@ public final class Catalog {
     /**
      * Writes a backup.
      *
-     * @param begun what is known of it before its snapshot is written; the rest is added
-     * @param settings without which servers lose the data, or cannot read it
+     * @param started the fields that are known before the snapshot is written
+     * @param settings the settings that servers need to read the data without loss
      */
-    public Backup add(Backup begun, Snapshot snapshot, Map<String, String> settings) throws IOException {
-        String key = key(begun);
+    public Backup add(Backup started, Snapshot snapshot, Map<String, String> settings) throws IOException {
+        String key = key(started);
         Optional<BackupRecord> last = find(RestoreSpec.LATEST);
         VerifiedStream[] sent = new VerifiedStream[1];
         destination.write(
@@ -62,27 +63,27 @@ public final class Catalog {
                 () -> sent[0] = new VerifiedStream(snapshot.open(), snapshot.bytes(), null),
                 snapshot.bytes());
         Backup backup = new Backup(
-                begun.time(),
+                started.time(),
                 snapshot.zxid(),
-                begun.znodes(),
+                started.znodes(),
                 snapshot.bytes(),
-                Duration.between(begun.instant(), clock.instant()).toSeconds(),
-                begun.version(),
-                begun.upgrade(),
-                begun.rollback(),
-                begun.stop());
+                Duration.between(started.instant(), clock.instant()).toSeconds(),
+                started.version(),
+                started.upgrade(),
+                started.rollback(),
+                started.stop());
         byte[] json = BackupRecord.of(ensemble, backup, sent[0].checksum(), settings, last)
                 .toJson();
         try {
             destination.write(key + RECORD, () -> new ByteArrayInputStream(json), json.length);
         } catch (IOException e) {
-            withdraw(key + SNAPSHOT, e);
+            deleteAfterFailure(key + SNAPSHOT, e);
             throw e;
         }
         return backup;
     }
 
-    private void withdraw(String key, IOException cause) {
+    private void deleteAfterFailure(String key, IOException cause) {
         try {
             destination.delete(key);
         } catch (IOException e) {
@@ -99,23 +100,23 @@ public final class Catalog {
     }
 
     /**
-     * Returns the backups, the newest one last; of more than a spec keeps, as where nothing can be deleted, only the newest ones. What cannot be
-     * read is left out, and logged.
+     * Returns the backups, oldest first. If there are more than a spec can retain, as when deletion is forbidden, only
+     * the newest are returned. Invalid backups are logged and skipped.
      */
     public List<BackupRecord> list() throws IOException {
-        List<BackupRecord> records = newest(MOST, RestoreSpec.LATEST);
+        List<BackupRecord> records = newest(MAX_LISTED, RestoreSpec.LATEST);
         Collections.reverse(records);
         return records;
     }
 
-    /** Reads records, the newest one first, until there are so many. */
-    private List<BackupRecord> newest(int most, String until) throws IOException {
+    /** Reads up to {@code limit} metadata files, newest first. */
+    private List<BackupRecord> newest(int limit, String until) throws IOException {
         SortedMap<String, Long> files = destination.list(ensemble + "/");
         List<String> keys = new ArrayList<>(files.keySet());
         Collections.reverse(keys);
         List<BackupRecord> records = new ArrayList<>();
         for (String key : keys) {
-            if (key.endsWith(RECORD) && !isAfter(key, until) && records.size() < most) {
+            if (key.endsWith(RECORD) && !isAfter(key, until) && records.size() < limit) {
                 read(key, files).ifPresent(records::add);
             }
         }
@@ -129,14 +130,14 @@ public final class Catalog {
 
     private Optional<BackupRecord> read(String key, SortedMap<String, Long> files) throws IOException {
         byte[] json;
-        // A server that fails must not make an older backup the newest one: that ends the whole list
+        // A read error fails the whole listing. Skipping the file would make an older backup look like the newest.
         try (InputStream in = destination.read(key)) {
-            json = in.readNBytes(LARGEST_RECORD + 1);
+            json = in.readNBytes(MAX_RECORD_BYTES + 1);
         }
         try {
-            if (json.length > LARGEST_RECORD) {
+            if (json.length > MAX_RECORD_BYTES) {
                 throw new IOException(
-                        "it has " + files.get(key) + " bytes, and a record has at most " + LARGEST_RECORD);
+                        "it has " + files.get(key) + " bytes, and a record has at most " + MAX_RECORD_BYTES);
             }
             BackupRecord record = BackupRecord.of(json);
             if (!record.ensemble().equals(ensemble.toString()) || !key.equals(key(record.backup()) + RECORD)) {
@@ -144,7 +145,7 @@ public final class Catalog {
                         "it belongs to the backup " + record.backup().time() + " of " + record.ensemble());
             }
             if (!record.backup().bytes().equals(files.get(key(record.backup()) + SNAPSHOT))) {
-                throw new IOException("its snapshot is missing or has another size");
+                throw new IOException("its snapshot is missing or has a different size");
             }
             return Optional.of(record);
         } catch (IOException e) {
@@ -158,32 +159,32 @@ public final class Catalog {
     }
 
     /**
-     * Returns a backup.
+     * Finds a backup.
      *
-     * @param wanted {@value RestoreSpec#LATEST}, or a time, of which the newest backup until then is meant
+     * @param selector {@value RestoreSpec#LATEST}, or a time to select the newest backup up to that time
      */
-    Optional<BackupRecord> find(String wanted) throws IOException {
-        return newest(1, wanted).stream().findFirst();
+    Optional<BackupRecord> find(String selector) throws IOException {
+        return newest(1, selector).stream().findFirst();
     }
 
-    /** Returns a backup as {@link #find} does; if there is none, the message says so. */
-    public BackupRecord get(String wanted) throws IOException {
-        return find(wanted)
+    /** Like {@link #find}, but throws if there is no such backup. */
+    public BackupRecord get(String selector) throws IOException {
+        return find(selector)
                 .orElseThrow(() -> new IOException(destination + " has no backup of " + ensemble
-                        + (wanted.equals(RestoreSpec.LATEST) ? "" : " until " + wanted)));
+                        + (selector.equals(RestoreSpec.LATEST) ? "" : " until " + selector)));
     }
 
-    /** Returns the backup that was made at a time, and no older one; if there is none, the message says so. */
+    /** Returns the backup taken at exactly this time, and throws if there is none. */
     public BackupRecord at(String time) throws IOException {
         BackupRecord found = get(time);
         if (!found.backup().time().equals(time)) {
-            throw new IOException("the backup " + time + " cannot be read any more; the one before it is of "
+            throw new IOException("the backup " + time + " cannot be read any more; the previous backup is from "
                     + found.backup().time());
         }
         return found;
     }
 
-    /** The snapshot of a backup. Its content is compared with the checksum while it is read: if it differs, its end is an exception. */
+    /** Returns a backup's snapshot. Its stream throws at the end if the content does not match the checksum. */
     public Snapshot open(BackupRecord record) {
         return new Snapshot() {
             @Override
@@ -203,7 +204,7 @@ public final class Catalog {
         };
     }
 
-    /** Deletes the backups that no rule of the spec keeps, and returns the others. */
+    /** Deletes the backups that the retention rules do not keep, and returns the rest. */
     public List<Backup> prune(BackupSpec spec) throws IOException {
         List<BackupRecord> records = list();
         List<Backup> backups =

@@ -5,30 +5,30 @@ import java.io.InputStream;
 import java.util.SortedMap;
 
 /**
- * A place that belongs to the installation, in which content is kept by keys such as {@code production/kafka/20261224T030000Z.json}.
- * Thread-safe. Each call ends within a time without progress, and needs memory that does not depend on the size of the content.
+ * Storage for backups, configured per installation, with keys such as {@code production/kafka/20261224T030000Z.json}.
+ * Thread-safe. Each call times out if it makes no progress, and its memory use is independent of the content's size.
  */
 public interface Destination {
 
-    /** Content that can be read again, if a transfer fails and is repeated. */
+    /** Content that can be reopened when a transfer is retried. */
     @FunctionalInterface
     interface Content {
         InputStream open() throws IOException;
     }
 
-    /** For messages, such as {@code s3://bucket/prefix}; without secrets. */
+    /** A description for messages, such as {@code s3://bucket/prefix}, without secrets. */
     @Override
     String toString();
 
     /**
-     * Writes content, which appears as a whole or not at all, and replaces what had this key.
+     * Writes content atomically, replacing any existing content with this key.
      *
-     * @param size of the content, in bytes; if it ends earlier, nothing is written
-     * @throws IOException with a message for people that says what to do
+     * @param size the content's size in bytes; if the content is shorter, nothing is written
+     * @throws IOException with a message that tells the user what to do
      */
     void write(String key, Content content, long size) throws IOException;
 
-    /** Opens content; an end before its size is an exception, not an end of the stream. */
+    /** Opens content. The stream throws if the content is truncated. */
     InputStream read(String key) throws IOException;
 
     /** Returns the keys that begin with a prefix, with the sizes of their content. */

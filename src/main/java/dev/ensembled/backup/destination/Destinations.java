@@ -22,18 +22,18 @@ import java.util.regex.Pattern;
 import software.amazon.awssdk.core.SdkSystemSetting;
 
 /**
- * The destinations of the installation by their names: those of a mounted file, which is read strictly and within limits.
+ * The installation's backup destinations by name, read from a mounted file with strict validation and size limits.
  *
- * @param shared the names of those whose backups any namespace may read, by an ensemble that begins with one; from the others, only
- *     the namespace of the backup may
+ * @param shared the names of the destinations whose backups can be restored into any namespace; other backups can be
+ *     restored only into their own namespace
  */
 public record Destinations(Map<String, Destination> byName, Set<String> shared) {
-    private static final int MOST = 20;
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final int MAX_DESTINATIONS = 20;
+    private static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
     private static final Path CREDENTIALS = Path.of("/etc/ensembled/backups");
-    private static final String USUAL_REGION = "us-east-1";
+    private static final String DEFAULT_REGION = "us-east-1";
     private static final String KMS = "aws:kms";
-    private static final Set<String> OF_A_BUCKET = Set.of(
+    private static final Set<String> BUCKET_FIELDS = Set.of(
             "name",
             "bucket",
             "region",
@@ -44,7 +44,7 @@ public record Destinations(Map<String, Destination> byName, Set<String> shared) 
             "kmsKeyId",
             "credentials",
             "shared");
-    private static final Set<String> OF_A_DIRECTORY = Set.of("name", "directory", "shared");
+    private static final Set<String> DIRECTORY_FIELDS = Set.of("name", "directory", "shared");
     private static final Pattern ENCRYPTION = Pattern.compile("AES256|aws:kms");
     private static final Pattern KMS_KEY = Pattern.compile("[\\w:/.-]{1,2048}");
     private static final Pattern BUCKET = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{1,254}");
@@ -52,18 +52,19 @@ public record Destinations(Map<String, Destination> byName, Set<String> shared) 
     private static final Pattern PREFIX = Pattern.compile("([\\w.=-]{1,100}/){0,10}");
 
     /**
-     * Returns the destinations.
+     * Reads the destinations.
      *
-     * @param file the mounted file; empty if the settings name none
-     * @param local the directory that is the default destination, unless the file has another one; empty for none
-     * @throws IllegalArgumentException if the file cannot be read or is invalid; the message says where, and what is expected
+     * @param file the mounted file; empty if none is configured
+     * @param local the directory to use as the default destination, unless the file defines one; empty for none
+     * @throws IllegalArgumentException if the file is unreadable or invalid; the message says where, and what is
+     *     expected
      */
     public static Destinations of(Optional<Path> file, Optional<Path> local) {
         Map<String, Destination> destinations = new TreeMap<>();
         Set<String> shared = new TreeSet<>();
         file.filter(path -> !path.toString().isBlank())
-                .map(path ->
-                        new ListFile(path, "ENSEMBLED_BACKUPS", "destinations", "name, and bucket or directory", MOST))
+                .map(path -> new ListFile(
+                        path, "ENSEMBLED_BACKUPS", "destinations", "name, and bucket or directory", MAX_DESTINATIONS))
                 .ifPresent(list -> list.entries().forEach(entry -> {
                     if (destinations.put(entry.name(), destination(entry)) != null) {
                         throw entry.invalid(
@@ -76,13 +77,13 @@ public record Destinations(Map<String, Destination> byName, Set<String> shared) 
                 }));
         local.filter(directory -> !destinations.containsKey(BackupSpec.DEFAULT_DESTINATION))
                 .ifPresent(directory -> {
-                    destinations.put(BackupSpec.DEFAULT_DESTINATION, created(directory));
+                    destinations.put(BackupSpec.DEFAULT_DESTINATION, createDirectory(directory));
                     shared.add(BackupSpec.DEFAULT_DESTINATION);
                 });
         return new Destinations(destinations, shared);
     }
 
-    private static Destination created(Path directory) {
+    private static Destination createDirectory(Path directory) {
         try {
             Files.createDirectories(directory);
             return new DirectoryDestination(directory);
@@ -94,14 +95,14 @@ public record Destinations(Map<String, Destination> byName, Set<String> shared) 
     private static Destination destination(ListEntry entry) {
         Optional<String> directory = entry.text("directory");
         if (directory.isPresent()) {
-            entry.requireKnown(OF_A_DIRECTORY);
+            entry.requireKnown(DIRECTORY_FIELDS);
             Path path = Path.of(directory.get());
             if (!path.isAbsolute()) {
                 throw entry.invalid("directory", "directory is not absolute; expected a path such as /backups");
             }
             return new DirectoryDestination(path);
         }
-        entry.requireKnown(OF_A_BUCKET);
+        entry.requireKnown(BUCKET_FIELDS);
         String bucket = bucket(entry);
         Optional<URI> endpoint = entry.text("endpoint").map(text -> endpoint(entry, text, bucket));
         Optional<String> key = matching(entry, "kmsKeyId", String::strip, KMS_KEY, "the ID, alias or ARN of a key");
@@ -117,7 +118,7 @@ public record Destinations(Map<String, Destination> byName, Set<String> shared) 
                                         REGION,
                                         "a region such as eu-central-1")
                                 .or(SdkSystemSetting.AWS_REGION::getStringValue)
-                                .orElse(USUAL_REGION),
+                                .orElse(DEFAULT_REGION),
                         matching(
                                         entry,
                                         "prefix",
@@ -128,14 +129,18 @@ public record Destinations(Map<String, Destination> byName, Set<String> shared) 
                         encryption(entry, key.isPresent()),
                         key,
                         entry.text("credentials").map(Path::of).orElseGet(() -> CREDENTIALS.resolve(entry.name()))),
-                PATIENCE);
+                STALL_TIMEOUT);
     }
 
-    /** @param usual turns the spellings that mean the same into the one that the pattern describes */
+    /**
+     * Returns a field's value, after checking it against a pattern.
+     *
+     * @param normalize maps equivalent spellings to the form that the pattern expects
+     */
     private static Optional<String> matching(
-            ListEntry entry, String field, UnaryOperator<String> usual, Pattern pattern, String expected) {
+            ListEntry entry, String field, UnaryOperator<String> normalize, Pattern pattern, String expected) {
         return entry.text(field).map(text -> {
-            String value = usual.apply(text);
+            String value = normalize.apply(text);
             if (!pattern.matcher(value).matches()) {
                 throw entry.invalid(field, field + " is \"" + SafeText.of(text) + "\"; expected " + expected);
             }
@@ -152,18 +157,18 @@ public record Destinations(Map<String, Destination> byName, Set<String> shared) 
                 .orElseThrow(() -> entry.invalid("name", "neither bucket nor directory is set; expected one of them"));
     }
 
-    /** Returns the names with one slash after each. */
+    /** Normalizes a prefix so that each segment is followed by exactly one slash. */
     private static String prefix(String written) {
         return (written + "/").replaceAll("/+", "/").replaceFirst("^/", "");
     }
 
     private static Optional<String> encryption(ListEntry entry, boolean hasKey) {
-        UnaryOperator<String> usual = text -> switch (text.toLowerCase(Locale.ROOT)) {
+        UnaryOperator<String> normalize = text -> switch (text.toLowerCase(Locale.ROOT)) {
             case "aes256", "aes-256", "sse-s3" -> "AES256";
             case KMS, "kms", "sse-kms" -> KMS;
             default -> text;
         };
-        Optional<String> encryption = matching(entry, "encryption", usual, ENCRYPTION, "AES256 or aws:kms");
+        Optional<String> encryption = matching(entry, "encryption", normalize, ENCRYPTION, "AES256 or aws:kms");
         if (hasKey && !encryption.orElse(KMS).equals(KMS)) {
             throw entry.invalid(
                     "encryption",
@@ -176,9 +181,9 @@ public record Destinations(Map<String, Destination> byName, Set<String> shared) 
         URI url = url(text)
                 .orElseThrow(() -> entry.invalid(
                         "endpoint",
-                        "endpoint is no URL of a server; expected one such as https://minio.example.com, without a user and a"
+                        "endpoint is not a server URL; expected one such as https://minio.example.com, without a user and a"
                                 + " password"));
-        // Elsewhere, a server may have the name of its bucket by chance.
+        // Check only Amazon's hosts: elsewhere, a server may happen to have the same name as its bucket.
         boolean inHost = url.getHost().matches(Pattern.quote(bucket) + "\\.s3[.-](.*\\.)?amazonaws\\.com");
         if (inHost || (url.getPath() + "/").startsWith("/" + bucket + "/")) {
             String server = inHost ? url.getAuthority().substring(bucket.length() + 1) : url.getAuthority();
@@ -198,7 +203,7 @@ public record Destinations(Map<String, Destination> byName, Set<String> shared) 
                     ? Optional.of(url)
                     : Optional.empty();
         } catch (URISyntaxException e) {
-            // Its text may have a password
+            // The exception is dropped, because its message may contain a password.
             return Optional.empty();
         }
     }

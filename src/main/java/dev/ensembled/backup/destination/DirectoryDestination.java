@@ -22,16 +22,16 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A directory, such as a mounted volume, in which each key is the path of a file. Content gets its name when all of it is on the disk. How long
- * a call takes whose file server is away depends on how that is mounted.
+ * A directory, such as a mounted volume, in which each key is a file path. A file gets its final name only once it is
+ * completely on disk. If a file server is down, the mount options determine how long a call blocks.
  */
 final class DirectoryDestination implements Destination {
     private static final String PARTIAL = ".partial";
-    /** Another process may be writing the younger ones. */
-    private static final Duration LEFT_BEHIND = Duration.ofDays(1);
+    /** Newer partial files may still be in use by another process. */
+    private static final Duration STALE_AFTER = Duration.ofDays(1);
 
-    /** Other users have no access to the data; the group has, since the next daemon on a volume may be another user. */
-    private static final FileAttribute<?> FOR_THE_GROUP =
+    /** Group-readable, because the next daemon on the volume may run as a different user. Others have no access. */
+    private static final FileAttribute<?> GROUP_READABLE =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----"));
 
     private final Path root;
@@ -47,7 +47,7 @@ final class DirectoryDestination implements Destination {
         attempt("write", file, () -> {
             Files.createDirectories(directory);
             deleteLeftovers(directory);
-            Path partial = Files.createTempFile(directory, "", PARTIAL, FOR_THE_GROUP);
+            Path partial = Files.createTempFile(directory, "", PARTIAL, GROUP_READABLE);
             try {
                 copy(content, size, partial);
                 Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
@@ -73,7 +73,7 @@ final class DirectoryDestination implements Destination {
         }
     }
 
-    /** Without this, the name of a file may be gone after a power loss. */
+    /** Syncs a directory, or its new entries could be lost in a power failure. */
     private static void force(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
@@ -81,7 +81,7 @@ final class DirectoryDestination implements Destination {
     }
 
     private static void deleteLeftovers(Path directory) throws IOException {
-        Instant before = Instant.now().minus(LEFT_BEHIND);
+        Instant before = Instant.now().minus(STALE_AFTER);
         try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.filter(DirectoryDestination::isPartial).toList()) {
                 if (Files.getLastModifiedTime(file).toInstant().isBefore(before)) {
@@ -131,21 +131,21 @@ final class DirectoryDestination implements Destination {
         Path file = root.resolve(key).normalize();
         String path = key.endsWith("/") ? key.substring(0, key.length() - 1) : key;
         if (!file.startsWith(root) || !root.relativize(file).toString().equals(path)) {
-            throw new IOException("\"" + DisplayText.oneLine(key) + "\" is no path below " + root);
+            throw new IOException("\"" + DisplayText.oneLine(key) + "\" is not a path below " + root);
         }
         return file;
     }
 
     private interface Attempt<T> {
-        T make() throws IOException;
+        T run() throws IOException;
     }
 
     private <T> T attempt(String what, Path file, Attempt<T> attempt) throws IOException {
         if (!Files.isDirectory(root)) {
-            throw new IOException(root + " is no directory. Create it, or mount the volume there.");
+            throw new IOException(root + " is not a directory. Create it, or mount the volume there.");
         }
         try {
-            return attempt.make();
+            return attempt.run();
         } catch (UncheckedIOException e) {
             throw failed(what, file, e.getCause());
         } catch (IOException e) {
@@ -154,13 +154,13 @@ final class DirectoryDestination implements Destination {
     }
 
     private IOException failed(String what, Path file, IOException e) {
-        String why = e.getMessage() == null ? e.toString() : e.getMessage();
+        String reason = e.getMessage() == null ? e.toString() : e.getMessage();
         if (e instanceof NoSuchFileException) {
-            why = "it does not exist";
+            reason = "it does not exist";
         } else if (e instanceof AccessDeniedException) {
-            why = "permission denied. Give the user of the daemon access to " + root;
+            reason = "permission denied. Give the user of the daemon access to " + root;
         }
-        return new IOException("cannot " + what + " " + file + ": " + why, e);
+        return new IOException("cannot " + what + " " + file + ": " + reason, e);
     }
 
     @Override

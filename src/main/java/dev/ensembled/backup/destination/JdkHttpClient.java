@@ -26,24 +26,25 @@ import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.SdkHttpResponse;
 
 /**
- * Sends the requests of the SDK by the JDK's client, as everything else in the daemon does, so that the same files with certificates and
- * credentials for a proxy apply. The SDK's own clients cannot end a request whose server has stopped to read. Thread-safe.
+ * Sends the AWS SDK's requests through the JDK's HTTP client, like the rest of the daemon, so that the same certificate
+ * and proxy credential files apply. The SDK's own clients cannot abort a request when the server stops reading.
+ * Thread-safe.
  */
 final class JdkHttpClient implements SdkHttpClient {
     private static final Set<String> SET_BY_THE_JDK =
             Set.of("connection", "content-length", "expect", "host", "upgrade");
 
     private final HttpClients clients;
-    private final Duration patience;
+    private final Duration stallTimeout;
 
     /**
      * Creates a client.
      *
-     * @param patience the time after which a request ends of which no byte was sent or received
+     * @param stallTimeout a request is aborted if no byte is sent or received for this long
      */
-    JdkHttpClient(HttpClients clients, Duration patience) {
+    JdkHttpClient(HttpClients clients, Duration stallTimeout) {
         this.clients = clients;
-        this.patience = patience;
+        this.stallTimeout = stallTimeout;
     }
 
     @Override
@@ -56,7 +57,7 @@ final class JdkHttpClient implements SdkHttpClient {
 
             @Override
             public void abort() {
-                // Requests have no other limit than that of this class
+                // The SDK's timeouts are not used; only the stall timeout applies.
             }
         };
     }
@@ -70,12 +71,12 @@ final class JdkHttpClient implements SdkHttpClient {
             }
         });
         access.authorize(http);
-        try (WatchedStream content = WatchedStream.sent(content(request), patience)) {
+        try (WatchedStream content = WatchedStream.sent(content(request), stallTimeout)) {
             http.method(request.httpRequest().method().name(), publisher(request, content));
             CompletableFuture<HttpResponse<InputStream>> response =
                     access.client().sendAsync(http.build(), BodyHandlers.ofInputStream());
             content.whenStalled(() -> response.cancel(true));
-            return answer(received(response, content));
+            return toSdkResponse(received(response, content));
         }
     }
 
@@ -112,15 +113,15 @@ final class JdkHttpClient implements SdkHttpClient {
             Thread.currentThread().interrupt();
             throw (IOException) new InterruptedIOException("interrupted").initCause(e);
         } catch (ExecutionException | CancellationException e) {
-            // The client reports a stream that cannot be read as one that is too short
+            // The client reports a read error as a stream that is too short.
             content.requireNoFailure();
-            throw e.getCause() instanceof IOException known ? known : new IOException(e);
+            throw e.getCause() instanceof IOException io ? io : new IOException(e);
         }
     }
 
-    private HttpExecuteResponse answer(HttpResponse<InputStream> response) {
+    private HttpExecuteResponse toSdkResponse(HttpResponse<InputStream> response) {
         InputStream received = response.body();
-        WatchedStream body = WatchedStream.received(received, patience);
+        WatchedStream body = WatchedStream.received(received, stallTimeout);
         body.whenStalled(() -> close(received));
         return HttpExecuteResponse.builder()
                 .response(SdkHttpResponse.builder()
@@ -141,6 +142,6 @@ final class JdkHttpClient implements SdkHttpClient {
 
     @Override
     public void close() {
-        // The JDK's client ends when nobody refers to it
+        // The JDK's client shuts down when it is garbage collected.
     }
 }

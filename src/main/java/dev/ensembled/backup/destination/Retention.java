@@ -13,16 +13,24 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Which backups are kept: those that a rule of the spec keeps; the last one that was made before an upgrade, for the way back; for a week, the
- * one that was made before a rollback and the one that it returned to; and those of
- * {@linkplain BackupRecord#predecessors predecessors}.
+ * Decides which backups to keep:
+ *
+ * <ul>
+ *   <li>those that the spec's retention rules select;
+ *   <li>the last backup taken before an upgrade, so that the upgrade can be rolled back;
+ *   <li>for a week after a rollback, both the backup taken before it and the backup that it restored;
+ *   <li>the backups of {@linkplain BackupRecord#predecessors predecessors}.
+ * </ul>
  */
 final class Retention {
     private static final Duration AFTER_ROLLBACK = Duration.ofDays(7);
 
     private Retention() {}
 
-    /** Returns the backups that no rule keeps. Days and weeks are those of the schedule's time zone; a week begins on Monday. */
+    /**
+     * Returns the backups that no rule keeps. Days and weeks are in the schedule's time zone, and weeks begin on
+     * Monday.
+     */
     static List<Backup> expired(List<Backup> backups, List<String> predecessors, BackupSpec spec) {
         List<Backup> newestFirst = backups.stream()
                 .sorted(Comparator.comparing(Backup::instant).reversed())
@@ -30,7 +38,7 @@ final class Retention {
         ZoneId zone = ZoneId.of(spec.timeZone());
         Function<Backup, LocalDate> day = backup -> LocalDate.ofInstant(backup.instant(), zone);
         Set<Backup> kept = new HashSet<>();
-        // The newest one is kept whatever the spec says
+        // The newest backup is always kept.
         newestFirst.stream().limit(Math.max(1, spec.keep().last())).forEach(kept::add);
         keep(spec.keep().daily(), newestFirst, day, kept);
         keep(spec.keep().weekly(), newestFirst, day.andThen(date -> date.with(WeekFields.ISO.dayOfWeek(), 1)), kept);
@@ -55,7 +63,7 @@ final class Retention {
         return newestFirst.stream().filter(backup -> !kept.contains(backup)).toList();
     }
 
-    /** Keeps the newest backup of each of the last periods that have any. */
+    /** Keeps the newest backup from each of the most recent periods that have a backup. */
     private static void keep(
             int periods, List<Backup> newestFirst, Function<Backup, LocalDate> period, Set<Backup> kept) {
         Set<LocalDate> seen = new HashSet<>();

@@ -19,8 +19,9 @@ import software.amazon.awssdk.services.sts.StsClient;
 import software.amazon.awssdk.services.sts.auth.StsWebIdentityTokenFileCredentialsProvider;
 
 /**
- * The access key in mounted files, which are read for each request; without them, the identity that the cluster gives to the pod by variables.
- * The metadata service of the node is never asked, as the SDK would by default: the node's identity is not that of the daemon.
+ * Reads the access key from mounted files for each request, or else uses the pod's identity (IRSA or EKS Pod Identity).
+ * Unlike the SDK's default chain, it never queries the node's metadata service, because the daemon must not assume the
+ * node's identity.
  */
 final class S3Credentials implements AwsCredentialsProvider {
     private final MountedFile id;
@@ -33,7 +34,7 @@ final class S3Credentials implements AwsCredentialsProvider {
         pod = identity(region, http);
     }
 
-    /** By the variables that Kubernetes sets for a service account with a role, or a person on a laptop. */
+    /** Uses the environment variables that are set for a service account with a role, or by the user in local mode. */
     private static Optional<AwsCredentialsProvider> identity(Region region, SdkHttpClient http) {
         if (isSet(SdkSystemSetting.AWS_ACCESS_KEY_ID)) {
             return Optional.of(EnvironmentVariableCredentialsProvider.create());
@@ -63,7 +64,7 @@ final class S3Credentials implements AwsCredentialsProvider {
             Optional<String> user = id.text();
             Optional<String> secret = key.text();
             if (user.isEmpty() && secret.isEmpty()) {
-                return ofThePod();
+                return podCredentials();
             }
             if (user.isEmpty() || secret.isEmpty()) {
                 throw (user.isEmpty() ? id : key)
@@ -79,7 +80,7 @@ final class S3Credentials implements AwsCredentialsProvider {
         }
     }
 
-    private AwsCredentials ofThePod() throws ExplainedException {
+    private AwsCredentials podCredentials() throws ExplainedException {
         if (pod.isEmpty()) {
             throw new ExplainedException(
                     "There are no credentials: " + id.path() + " does not exist, and the pod has no identity",

@@ -35,26 +35,26 @@ import software.amazon.awssdk.services.s3.model.UploadPartResponse;
 import software.amazon.awssdk.utils.Md5Utils;
 
 /**
- * A bucket of Amazon S3, or of another server with its protocol. Content is read once, and sent in parts that are held in memory, so that each
- * has its checksum ahead of it, as Object Lock requires. A request that fails for a moment is repeated.
+ * A bucket on Amazon S3 or a compatible server. Content is read once and uploaded in parts. Each part is buffered so
+ * that its checksum can be sent up front, as Object Lock requires. Transient failures are retried.
  */
 final class S3Destination implements Destination {
     private static final String CONTENT_TYPE = "application/octet-stream";
 
-    /** The least that the protocol allows, since several backups may be written at once. */
+    /** The smallest part size that S3 allows, to save memory when several backups are uploaded at once. */
     static final int PART_BYTES = 5 * 1024 * 1024;
 
-    private static final long MOST_BYTES = 10_000L * PART_BYTES;
+    private static final long MAX_BYTES = 10_000L * PART_BYTES;
     private static final Pattern MD5_TAG = Pattern.compile("\"?(\\p{XDigit}{32})\"?");
 
     /**
-     * Where a bucket is.
+     * The location and settings of a bucket.
      *
-     * @param endpoint the server; empty for Amazon
-     * @param pathStyle whether the name of the bucket is in the path of a request, and not in the name of the host
-     * @param prefix of all keys: empty, or ends with a slash
-     * @param encryption what the server is asked for, in the words of the protocol; empty for what the bucket is set up for
-     * @param kmsKey the key for {@code aws:kms}; empty for the default key of the server, which is not that of the bucket
+     * @param endpoint the server; empty for Amazon S3
+     * @param pathStyle whether the bucket name goes in the request path instead of the host name
+     * @param prefix the prefix of all keys; empty, or ends with a slash
+     * @param encryption the server-side encryption to request, by its S3 name; empty for the bucket's default
+     * @param kmsKey the key for {@code aws:kms}; empty for the server's default key, which is not the bucket's
      * @param credentials the directory with the access key and the certificates
      */
     record Bucket(
@@ -70,21 +70,20 @@ final class S3Destination implements Destination {
     private final Bucket bucket;
     private final S3Client client;
 
-    S3Destination(Bucket bucket, Duration patience) {
+    S3Destination(Bucket bucket, Duration stallTimeout) {
         this.bucket = bucket;
         Region region = Region.of(bucket.region());
         JdkHttpClient http = new JdkHttpClient(
                 new HttpClients(
                         Optional.of(bucket.credentials().resolve("ca.crt")), HttpFiles.in(bucket.credentials())),
-                patience);
+                stallTimeout);
         S3ClientBuilder builder = S3Client.builder()
                 .httpClient(http)
                 .region(region)
                 .credentialsProvider(new S3Credentials(bucket.credentials(), region, http))
                 // By default, the SDK may ask the node's metadata service which defaults to use.
                 .defaultsMode(DefaultsMode.STANDARD)
-                // By default, the SDK sends checksums behind the content, which other servers than Amazon's may not
-                // know.
+                // By default, the SDK sends trailing checksums, which servers other than Amazon's may not support.
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
         bucket.endpoint().ifPresent(builder::endpointOverride);
@@ -93,9 +92,9 @@ final class S3Destination implements Destination {
 
     @Override
     public void write(String key, Content content, long size) throws IOException {
-        if (size > MOST_BYTES) {
+        if (size > MAX_BYTES) {
             throw new IOException("cannot write " + this + key + ": it has " + size
-                    + " bytes, and a bucket takes at most " + MOST_BYTES + ". Use a directory as the destination.");
+                    + " bytes, and a bucket takes at most " + MAX_BYTES + ". Use a directory as the destination.");
         }
         request("write", key, () -> {
             try (InputStream in = content.open()) {
@@ -139,8 +138,8 @@ final class S3Destination implements Destination {
         try {
             List<CompletedPart> parts = new ArrayList<>();
             byte[] buffer = new byte[PART_BYTES];
-            for (long left = size; left > 0; left -= PART_BYTES) {
-                parts.add(putPart(key, upload, parts.size() + 1, Part.read(in, buffer, left)));
+            for (long remaining = size; remaining > 0; remaining -= PART_BYTES) {
+                parts.add(putPart(key, upload, parts.size() + 1, Part.read(in, buffer, remaining)));
             }
             client.completeMultipartUpload(complete -> complete.bucket(bucket.name())
                     .key(key)
@@ -171,7 +170,7 @@ final class S3Destination implements Destination {
         return CompletedPart.builder().partNumber(number).eTag(stored.eTag()).build();
     }
 
-    /** The key may lack the right to clean up, which must not hide why the upload failed. */
+    /** The credentials may lack permission to clean up, and that must not hide why the upload failed. */
     private static void cleanUp(Exception failure, Runnable request) {
         try {
             request.run();
@@ -182,12 +181,12 @@ final class S3Destination implements Destination {
 
     /** The content of one request, with its MD5 in hexadecimal. */
     private record Part(RequestBody body, String md5) {
-        /** Reads as much of what is left as the buffer holds. The part is valid until the buffer is used again. */
-        static Part read(InputStream in, byte[] buffer, long left) throws IOException {
-            int length = (int) Math.min(buffer.length, left);
+        /** Reads the next part, up to the size of the buffer. The part is valid until the buffer is reused. */
+        static Part read(InputStream in, byte[] buffer, long remaining) throws IOException {
+            int length = (int) Math.min(buffer.length, remaining);
             int read = in.readNBytes(buffer, 0, length);
             if (read < length) {
-                throw new EOFException("the content ends " + (left - read) + " bytes early");
+                throw new EOFException("the content ends " + (remaining - read) + " bytes early");
             }
             return new Part(
                     RequestBody.fromContentProvider(
@@ -199,12 +198,15 @@ final class S3Destination implements Destination {
             return Base64.getEncoder().encodeToString(HexFormat.of().parseHex(md5));
         }
 
-        /** Not every server checks the header. The ETag is the MD5 of what it stored, unless it encrypts or has tags of another form. */
+        /**
+         * Not every server checks Content-MD5. The ETag is the MD5 of the stored content, unless the server encrypts it
+         * or uses a different ETag format.
+         */
         void requireStored(String eTag, String encryption) throws IOException {
             Matcher tag = MD5_TAG.matcher(String.valueOf(eTag));
             if (encryption == null && tag.matches() && !tag.group(1).equalsIgnoreCase(md5)) {
-                throw new IOException("the server stored other content than was sent: its ETag is " + tag.group(1)
-                        + " instead of " + md5 + ". Check the server, and any proxy before it.");
+                throw new IOException("the server stored different content than was sent: its ETag is " + tag.group(1)
+                        + " instead of " + md5 + ". Check the server, and any proxy in front of it.");
             }
         }
     }
@@ -242,7 +244,7 @@ final class S3Destination implements Destination {
         try {
             return request.get();
         } catch (RuntimeException e) {
-            // An answer that is not of the protocol may lead to any exception
+            // A response that is not valid S3 can cause any exception.
             throw S3Failure.of("cannot " + what + " " + this + key, e);
         }
     }

@@ -7,8 +7,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
- * Content whose size is known, and whose SHA-256 is computed while it is read. If it is not what was expected, its last bytes are not returned, so
- * that no reader can take it for complete.
+ * A stream of known size that computes the SHA-256 of its content. On a mismatch it throws instead of returning the
+ * last bytes, so no reader can mistake the content for complete.
  */
 public final class VerifiedStream extends InputStream {
     private final InputStream in;
@@ -21,7 +21,7 @@ public final class VerifiedStream extends InputStream {
     /**
      * Creates a stream.
      *
-     * @param expected the checksum; null if it is not known yet
+     * @param expected the expected checksum; null if it is not known yet
      */
     public VerifiedStream(InputStream in, long size, String expected) {
         this.in = in;
@@ -37,15 +37,15 @@ public final class VerifiedStream extends InputStream {
         }
     }
 
-    /** The checksum of the content; null before its end. */
+    /** Returns the content's checksum; null until the whole content has been read. */
     String checksum() {
         return sha256;
     }
 
     @Override
     public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+        byte[] single = new byte[1];
+        return read(single, 0, 1) < 0 ? -1 : single[0] & 0xff;
     }
 
     @Override

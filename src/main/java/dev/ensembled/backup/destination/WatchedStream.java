@@ -9,47 +9,47 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The content of a transfer, which ends if nothing moves for a time. Of content that is sent, somebody has to read all the time; of content that
- * is received, only a read that waits counts, since the reader may have other things to do meanwhile.
+ * A stream that aborts a transfer when it stalls. An upload must be read continuously. For a download, only the time
+ * blocked in a read counts, because the reader may be busy with other work between reads.
  */
 final class WatchedStream extends FilterInputStream {
-    private final Duration patience;
+    private final Duration stallTimeout;
     private final boolean sent;
-    private volatile long moved = System.nanoTime();
+    private volatile long lastProgress = System.nanoTime();
     private volatile boolean waiting;
     private volatile boolean closed;
     private volatile IOException failure;
 
-    private WatchedStream(InputStream in, Duration patience, boolean sent) {
+    private WatchedStream(InputStream in, Duration stallTimeout, boolean sent) {
         super(in);
-        this.patience = patience;
+        this.stallTimeout = stallTimeout;
         this.sent = sent;
     }
 
-    static WatchedStream sent(InputStream in, Duration patience) {
-        return new WatchedStream(in, patience, true);
+    static WatchedStream sent(InputStream in, Duration stallTimeout) {
+        return new WatchedStream(in, stallTimeout, true);
     }
 
-    static WatchedStream received(InputStream in, Duration patience) {
-        return new WatchedStream(in, patience, false);
+    static WatchedStream received(InputStream in, Duration stallTimeout) {
+        return new WatchedStream(in, stallTimeout, false);
     }
 
-    /** Begins to watch. */
-    void whenStalled(Runnable end) {
-        long passed = sent || waiting ? System.nanoTime() - moved : 0;
-        long left = patience.toNanos() - passed;
+    /** Starts watching, and runs {@code abort} if the transfer stalls. */
+    void whenStalled(Runnable abort) {
+        long idle = sent || waiting ? System.nanoTime() - lastProgress : 0;
+        long remaining = stallTimeout.toNanos() - idle;
         if (closed) {
             return;
         }
-        if (left > 0) {
-            CompletableFuture.delayedExecutor(left, TimeUnit.NANOSECONDS).execute(() -> whenStalled(end));
+        if (remaining > 0) {
+            CompletableFuture.delayedExecutor(remaining, TimeUnit.NANOSECONDS).execute(() -> whenStalled(abort));
             return;
         }
-        failure = new HttpTimeoutException("nothing was transferred for " + patience.toSeconds() + " s");
-        end.run();
+        failure = new HttpTimeoutException("nothing was transferred for " + stallTimeout.toSeconds() + " s");
+        abort.run();
     }
 
-    /** Throws what ended the transfer, if it was not the other side. */
+    /** Throws the local failure that aborted the transfer, if there was one. */
     void requireNoFailure() throws IOException {
         IOException known = failure;
         if (known != null) {
@@ -59,21 +59,21 @@ final class WatchedStream extends FilterInputStream {
 
     @Override
     public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+        byte[] single = new byte[1];
+        return read(single, 0, 1) < 0 ? -1 : single[0] & 0xff;
     }
 
     @Override
     public int read(byte[] buffer, int offset, int length) throws IOException {
-        moved = System.nanoTime();
+        lastProgress = System.nanoTime();
         waiting = true;
         try {
             int count = super.read(buffer, offset, length);
-            moved = System.nanoTime();
+            lastProgress = System.nanoTime();
             requireNoFailure();
             return count;
         } catch (IOException | RuntimeException e) {
-            // The JDK's client would wait for ever after another exception
+            // The JDK's client would wait forever after anything but an IOException.
             requireNoFailure();
             failure = e instanceof IOException io ? io : new IOException(e);
             throw failure;

@@ -1,2 +1,2 @@
-/** Where backups are kept, and the list of them. */
+/** Backup storage, and the catalog of the backups in it. */
 package dev.ensembled.backup.destination;

@@ -96,9 +96,9 @@ class CatalogTest {
                 .isEqualTo(found);
     }
 
-    /** As in a bucket whose rules keep the daemon from deleting any: the status of an ensemble has no room for all of them. */
+    /** If a bucket policy forbids deletion, backups pile up beyond what the ensemble's status can hold. */
     @Test
-    void onlyTheNewestOfTooManyAreListedAndAllAreFound() throws IOException {
+    void listIsLimitedToTheNewestButAllCanBeFound() throws IOException {
         add(TIME, "x");
         String record = Files.readString(file("20261224T030000Z.json"));
         for (int hour = 1; hour < 203; hour++) {
@@ -129,7 +129,7 @@ class CatalogTest {
 
     @ParameterizedTest
     @CsvSource({"9, more than 9 bytes", "11, ends after 10 of 11 bytes"})
-    void snapshotOfAnotherSizeThanItSaysIsNoBackup(int bytes, String message) throws IOException {
+    void snapshotWithTheWrongSizeIsRejected(int bytes, String message) throws IOException {
         Backup begun = new Backup(TIME.toString(), null, 12L, null, null, "3.9.5", null);
 
         assertThatIOException()
@@ -152,7 +152,7 @@ class CatalogTest {
                 "\"sha256\"       | \"md5\"",
                 "\"2026-          | \"yesterday-"
             })
-    void recordThatCannotBeUsedIsIgnoredAndKept(String part, String other) throws IOException {
+    void invalidMetadataIsIgnoredButNotDeleted(String part, String other) throws IOException {
         add(TIME, "all znodes");
         add(TIME.plus(Duration.ofDays(1)), "x");
         Path record = file("20261224T030000Z.json");
@@ -165,9 +165,9 @@ class CatalogTest {
         assertThat(file("20261224T030000Z.snapshot.gz")).exists();
     }
 
-    /** Each text is the zxid of a backup; the first ensemble is lost, and created again without its data. */
+    /** Each string is the zxid of a backup. The first ensemble is lost, and recreated without its data. */
     @Test
-    void lastBackupOfALostEnsembleIsKeptForGood() throws IOException {
+    void lastBackupOfALostEnsembleIsKeptForever() throws IOException {
         List<String> zxids = List.of("300000001", "400000005", "100000003", "200000009", "600000001", "600000002");
         for (int day = 0; day < zxids.size(); day++) {
             Instant time = TIME.plus(Duration.ofDays(day));

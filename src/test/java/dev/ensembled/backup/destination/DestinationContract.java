@@ -11,9 +11,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What holds for every kind of destination. */
+/** The tests that every kind of destination must pass. */
 interface DestinationContract {
-    /** More than any buffer. */
+    /** Larger than any buffer. */
     int LARGE = 2 * S3Destination.PART_BYTES + 1;
 
     /** An empty destination. */
@@ -64,7 +64,7 @@ interface DestinationContract {
     }
 
     @Test
-    default void contentThatEndsEarlyOrBreaksLeavesNothing() throws IOException {
+    default void truncatedOrFailingContentLeavesNothing() throws IOException {
         Destination destination = destination();
         InputStream broken = new InputStream() {
             @Override

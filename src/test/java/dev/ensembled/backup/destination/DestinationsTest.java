@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** From the mounted file to the destinations. */
+/** Tests parsing of the mounted destinations file. */
 class DestinationsTest {
     @TempDir
     Path directory;
@@ -24,7 +24,7 @@ class DestinationsTest {
     }
 
     @Test
-    void laptopHasADestinationUnlessTheFileHasAnother() throws IOException {
+    void localModeHasADefaultDestinationUnlessTheFileOverridesIt() throws IOException {
         Path local = directory.resolve("state/backups");
 
         Destinations laptop = Destinations.of(Optional.empty(), Optional.of(local));
@@ -52,7 +52,7 @@ class DestinationsTest {
             bucket: backups, region: EU-WEST-1, encryption: SSE-KMS  | s3://backups/
             bucket: backups, endpoint: "https://backups.example.com" | s3://backups/
             """)
-    void spellingsWithOneMeaningAreAccepted(String fields, String place) throws IOException {
+    void equivalentSpellingsAreAccepted(String fields, String place) throws IOException {
         assertThat(read("- {name: a, " + fields + "}").named("a")).hasToString(place);
     }
 
@@ -68,7 +68,7 @@ class DestinationsTest {
         "Off,false",
         "~,false"
     })
-    void booleanMeansWhatItSays(String written, boolean shared) throws IOException {
+    void booleansAreParsed(String written, boolean shared) throws IOException {
         assertThat(read("- {name: a, bucket: backups, pathStyle: %1$s, shared: %1$s}".formatted(written))
                         .shared()
                         .contains("a"))
@@ -76,7 +76,7 @@ class DestinationsTest {
     }
 
     @Test
-    void destinationThatASpecNamesWronglyIsExplained() throws IOException {
+    void unknownDestinationNameIsExplained() throws IOException {
         Destinations destinations = read("- {name: archive, directory: /mnt/archive}");
 
         assertThatIOException()
@@ -108,7 +108,7 @@ class DestinationsTest {
             '- {name: a, directory: backups}'                           | expected a path such as /backups
             '[{name: a, directory: /a}, {name: a, directory: /b}]'      | name is that of another destination
             """)
-    void invalidFileIsRefusedWithWhereAndWhatIsExpected(String text, String message) {
+    void invalidFileIsRejectedWithLocationAndExpectation(String text, String message) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> read(text))
                 .withMessageStartingWith("the file of ENSEMBLED_BACKUPS, ")

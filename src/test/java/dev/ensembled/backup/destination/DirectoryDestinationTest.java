@@ -25,7 +25,7 @@ class DirectoryDestinationTest implements DestinationContract {
     }
 
     @Test
-    void whatAKilledDaemonLeftIsNotListedAndDeletedAfterADay() throws IOException {
+    void partialFilesAreNotListedAndAreDeletedAfterADay() throws IOException {
         Path parent = Files.createDirectories(directory.resolve("zk/main"));
         Path old = Files.writeString(parent.resolve("1.partial"), "half");
         Path recent = Files.writeString(parent.resolve("2.partial"), "half");
@@ -48,15 +48,15 @@ class DirectoryDestinationTest implements DestinationContract {
 
         assertThatIOException()
                 .isThrownBy(() -> DestinationContract.write(inner, key, "x"))
-                .withMessageContaining("is no path below");
-        assertThatIOException().isThrownBy(() -> inner.read(key)).withMessageContaining("is no path below");
-        assertThatIOException().isThrownBy(() -> inner.delete(key)).withMessageContaining("is no path below");
-        assertThatIOException().isThrownBy(() -> inner.list(key + "/")).withMessageContaining("is no path below");
+                .withMessageContaining("is not a path below");
+        assertThatIOException().isThrownBy(() -> inner.read(key)).withMessageContaining("is not a path below");
+        assertThatIOException().isThrownBy(() -> inner.delete(key)).withMessageContaining("is not a path below");
+        assertThatIOException().isThrownBy(() -> inner.list(key + "/")).withMessageContaining("is not a path below");
     }
 
-    /** Otherwise a volume that is not mounted would look like one without backups. */
+    /** Otherwise an unmounted volume would look like a volume without backups. */
     @Test
-    void directoryThatIsMissingIsAnError() {
+    void missingDirectoryIsAnError() {
         Destination missing = new DirectoryDestination(directory.resolve("missing"));
 
         assertThatIOException()

@@ -39,11 +39,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.utils.Md5Utils;
 
-/** A server that fails in the ways in which a real one cannot be made to. */
+/** Uses a fake S3 server for failures that cannot be provoked in a real one. */
 @Timeout(60)
 class FailingS3Test {
     private static final String SECRET = "S33D-of-a-secret-key";
-    /** More than what the system takes from a sender before the server reads it. */
+    /** More than the socket buffers hold before the server reads. */
     private static final int LARGE = S3Destination.PART_BYTES;
 
     @TempDir
@@ -97,7 +97,7 @@ class FailingS3Test {
     }
 
     @Test
-    void transferThatFailsForAMomentIsRepeatedFromItsBeginning() throws IOException {
+    void transientFailureIsRetriedFromTheBeginning() throws IOException {
         Destination destination = served(Duration.ofSeconds(30), exchange -> {
             received.add(exchange.getRequestBody().readAllBytes().length);
             if (received.size() < 3) {
@@ -114,7 +114,7 @@ class FailingS3Test {
         assertThat(received).containsOnly(received.get(0));
     }
 
-    /** Amazon requires it for a bucket with Object Lock, and MinIO does not. */
+    /** Amazon requires the checksum for a bucket with Object Lock, but MinIO does not. */
     @ParameterizedTest
     @ValueSource(ints = {3, 2 * S3Destination.PART_BYTES + 1})
     void eachRequestHasTheChecksumOfItsContent(int size) throws IOException {
@@ -139,7 +139,7 @@ class FailingS3Test {
 
     @ParameterizedTest
     @CsvSource({"3, PUT DELETE", "5242881, POST PUT DELETE"})
-    void contentWithAWrongETagIsWithdrawn(int size, String expected) {
+    void contentWithAWrongETagIsDeleted(int size, String expected) {
         List<String> methods = new CopyOnWriteArrayList<>();
         Destination destination = served(Duration.ofSeconds(30), exchange -> {
             methods.add(exchange.getRequestMethod());
@@ -148,14 +148,14 @@ class FailingS3Test {
 
         assertThatIOException()
                 .isThrownBy(() -> destination.write("zk/main/a", () -> new ByteArrayInputStream(new byte[size]), size))
-                .withMessageContaining("the server stored other content than was sent");
+                .withMessageContaining("the server stored different content than was sent");
         assertThat(String.join(" ", methods)).isEqualTo(expected);
     }
 
     /** The server is its own proxy, so that no name has to be resolved. */
     @ParameterizedTest
     @CsvSource({"'', http://localhost:%d/backups/a", "'pathStyle: false', http://backups.localhost:%d/a"})
-    void requestsAreAddressedAsTheFileSays(String style, String expected) throws IOException {
+    void requestsUseTheConfiguredAddressingStyle(String style, String expected) throws IOException {
         List<String> addresses = new CopyOnWriteArrayList<>();
         http.createContext("/", exchange -> {
             addresses.add(exchange.getRequestURI().toString());
@@ -196,9 +196,9 @@ class FailingS3Test {
         "507, XMinioStorageFull,           keep fewer backups",
         "403, AccessDenied,                'list, read, write and delete objects'",
         "400, AuthorizationHeaderMalformed, Set region",
-        "500, InternalError,               log of the server"
+        "500, InternalError,               log may have details"
     })
-    void refusalSaysWhatToDoAndNoSecret(int status, String code, String advice) {
+    void rejectionGivesAdviceAndHidesTheSecret(int status, String code, String advice) {
         Destination destination = served(Duration.ofSeconds(30), exchange -> {
             exchange.getRequestBody().readAllBytes();
             answer(exchange, status, code, "Because of " + SECRET);
@@ -210,7 +210,7 @@ class FailingS3Test {
     }
 
     @Test
-    void serverThatStopsToReadIsGivenUp() {
+    void serverThatStopsReadingTimesOut() {
         Destination destination = served(Duration.ofSeconds(1), exchange -> awaitEnd());
 
         assertThatIOException()
@@ -245,7 +245,7 @@ class FailingS3Test {
         }
     }
 
-    /** As while znodes are written that were read from it. */
+    /** For example while a restore writes the znodes that it has just read. */
     @Test
     void readerMayPauseForLongerThanTheServer() throws Exception {
         AtomicBoolean ended = new AtomicBoolean();
@@ -260,9 +260,9 @@ class FailingS3Test {
         }
     }
 
-    /** As when the daemon ends, or another replica leads. */
+    /** For example when the daemon shuts down or loses its leadership. */
     @Test
-    void interruptEndsATransfer() throws Exception {
+    void interruptAbortsATransfer() throws Exception {
         CountDownLatch begun = new CountDownLatch(1);
         Destination destination = served(Duration.ofSeconds(50), exchange -> {
             begun.countDown();

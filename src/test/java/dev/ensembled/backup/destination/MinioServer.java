@@ -22,7 +22,7 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 
-/** A real server with the protocol of S3, over TLS; a test that needs it is skipped if this machine does not have it. */
+/** A real S3 server over TLS. Tests that need it are skipped if MinIO is not installed. */
 public final class MinioServer implements AutoCloseable {
     static final String KEY_ID = "backup-tests";
     static final String KEY = "S33D-of-a-secret-key";
@@ -32,12 +32,12 @@ public final class MinioServer implements AutoCloseable {
     private final int port;
     private final Process process;
 
-    /** Starts a server that only this machine reaches, with a Secret in the directory {@code credentials}. */
+    /** Starts a server on loopback, and writes its Secret to the directory {@code credentials}. */
     public MinioServer(Path directory) throws IOException, GeneralSecurityException {
         this(directory, "127.0.0.1");
     }
 
-    /** Starts a server at an address of this machine. */
+    /** Starts a server on the given local address. */
     public MinioServer(Path directory, String address) throws IOException, GeneralSecurityException {
         Tools.requireProgram("minio", "it from https://min.io or conda-forge (minio-server)");
         this.directory = directory;
@@ -73,7 +73,7 @@ public final class MinioServer implements AutoCloseable {
                         "tests:MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE=",
                         "MINIO_BROWSER",
                         "off",
-                        // Connects to nobody
+                        // Disable the update check, which would connect to the internet.
                         "MINIO_UPDATE",
                         "off"));
         process = minio.start();
@@ -92,12 +92,12 @@ public final class MinioServer implements AutoCloseable {
         return directory.resolve("credentials");
     }
 
-    /** A directory among the data is a bucket. */
+    /** Each subdirectory of the data directory is a bucket. */
     public void createBucket(String name) throws IOException {
         Files.createDirectories(directory.resolve("data").resolve(name));
     }
 
-    /** A client with all rights, for what the daemon does not do; the caller closes it. */
+    /** Returns an admin client for operations that the daemon does not perform. The caller must close it. */
     S3Client administrator() {
         return S3Client.builder()
                 .httpClient(new JdkHttpClient(

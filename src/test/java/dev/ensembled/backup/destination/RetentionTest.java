@@ -12,7 +12,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RetentionTest {
-    /** December 2026 begins on a Tuesday. Backups are written as day and hour; those before an upgrade end with an u, and those of predecessors with an x. */
+    /**
+     * December 2026 begins on a Tuesday. Backups are written as day and hour, with the suffix u if taken before an
+     * upgrade, and x if taken by a predecessor.
+     */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

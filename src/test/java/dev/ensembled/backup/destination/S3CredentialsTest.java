@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The identity of a pod. One server plays the bucket and every service that gives out credentials. */
+/** Tests pod identities. One fake server acts as both the bucket and the credential services. */
 @Timeout(60)
 class S3CredentialsTest {
     private static final String OF_A_ROLE =
@@ -67,7 +67,7 @@ class S3CredentialsTest {
         properties.forEach(System::clearProperty);
     }
 
-    /** The SDK reads these where the cluster sets variables for a pod. */
+    /** Sets a system property, which the SDK reads in place of the pod's environment variable. */
     private void set(String property, String value) {
         System.setProperty(property, value);
         properties.add(property);
@@ -114,7 +114,7 @@ class S3CredentialsTest {
     }
 
     @Test
-    void agentOfTheNodeGivesCredentialsToItsPods() throws IOException {
+    void podIdentityAgentSuppliesCredentials() throws IOException {
         set("aws.containerCredentialsFullUri", address + "/agent");
 
         assertThat(bucket().list("zk/")).isEmpty();
@@ -124,7 +124,7 @@ class S3CredentialsTest {
     }
 
     @Test
-    void podWithoutAnIdentityAsksNobody() {
+    void podWithoutAnIdentitySendsNoRequest() {
         assertThatIOException()
                 .isThrownBy(() -> bucket().list("zk/"))
                 .withMessageContaining("the pod has no identity. Mount the Secret with the access key");

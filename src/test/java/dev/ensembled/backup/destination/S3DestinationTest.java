@@ -27,7 +27,7 @@ import software.amazon.awssdk.services.s3.model.ObjectLockEnabled;
 import software.amazon.awssdk.services.s3.model.ObjectLockMode;
 import software.amazon.awssdk.services.s3.model.ObjectLockRetentionMode;
 
-/** With a real server. */
+/** Tests the destination against a real S3 server. */
 @Timeout(120)
 @Tag("integration")
 class S3DestinationTest implements DestinationContract {
@@ -64,7 +64,7 @@ class S3DestinationTest implements DestinationContract {
 
     @ParameterizedTest
     @ValueSource(strings = {"AES256", "aws:kms"})
-    void contentIsEncryptedIfThatIsAskedFor(String encryption) throws IOException {
+    void contentIsEncryptedOnRequest(String encryption) throws IOException {
         Destination encrypted = destination("backups", Optional.of(encryption));
 
         DestinationContract.write(encrypted, "zk/main/a", "plain text");
@@ -77,7 +77,7 @@ class S3DestinationTest implements DestinationContract {
 
     @ParameterizedTest
     @ValueSource(ints = {1, S3Destination.PART_BYTES + 1})
-    void keyOfTheFileEncrypts(int size) throws IOException {
+    void configuredKmsKeyIsUsed(int size) throws IOException {
         Destination.Content content = () -> new ByteArrayInputStream(new byte[size]);
 
         withKey("tests").write("keys/a", content, size);
@@ -129,7 +129,7 @@ class S3DestinationTest implements DestinationContract {
     }
 
     @Test
-    void missingBucketIsNamed() {
+    void missingBucketIsReported() {
         Destination missing = destination("nothing-there", Optional.empty());
 
         assertThatIOException()
@@ -140,7 +140,7 @@ class S3DestinationTest implements DestinationContract {
                 .withMessageContaining("Create the bucket");
     }
 
-    /** As when a Secret is replaced. */
+    /** Simulates the rotation of a Secret. */
     @Test
     void credentialsAreReadForEachRequest() throws IOException {
         Path credentials = Files.createDirectories(directory.resolve("rotated"));
@@ -173,7 +173,7 @@ class S3DestinationTest implements DestinationContract {
     }
 
     @Test
-    void serverOfAnotherAuthorityIsRefused() throws IOException {
+    void serverWithAnUntrustedCaIsRejected() throws IOException {
         Bucket known = server.bucket("backups", "", Optional.empty());
         Path credentials = Files.createDirectories(directory.resolve("without-authority"));
         Files.copy(known.credentials().resolve("AWS_ACCESS_KEY_ID"), credentials.resolve("AWS_ACCESS_KEY_ID"));
