@@ -20,8 +20,9 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
 /**
- * Runs commands once, in the JVM from which the launcher makes the class archive of commands, so that the archive has their
- * classes. Reads the sample repository and a small HTTP server of its own, and prints nothing.
+ * The training run for the CLI's class data sharing (CDS) archive: runs some commands once, so that the archive
+ * contains their classes. The commands read the sample repository and a small embedded HTTP server, and their output is
+ * discarded.
  */
 final class ArchiveTraining {
     private static final String LIST =
@@ -38,7 +39,7 @@ final class ArchiveTraining {
         Path work = Files.createTempDirectory("ensembled-archive");
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         try {
-            answer(server);
+            serve(server);
             String api = "http://127.0.0.1:" + server.getAddress().getPort();
             String kubeconfig = kubeconfig(work, api).toString();
             store(work);
@@ -85,16 +86,16 @@ final class ArchiveTraining {
     }
 
     private static void run(List<String> command) {
-        PrintWriter nothing = new PrintWriter(PrintWriter.nullWriter());
+        PrintWriter discard = new PrintWriter(PrintWriter.nullWriter());
         String[] arguments = command.toArray(String[]::new);
-        Ensembled.commandLine(arguments).setOut(nothing).setErr(nothing).execute(arguments);
+        Ensembled.commandLine(arguments).setOut(discard).setErr(discard).execute(arguments);
     }
 
     private static String item() {
         return LIST.substring(LIST.indexOf('[') + 1, LIST.lastIndexOf(']'));
     }
 
-    private static void answer(HttpServer server) {
+    private static void serve(HttpServer server) {
         server.createContext("/", exchange -> {
             byte[] body = (exchange.getRequestURI().getPath().endsWith("/b") ? item() : LIST)
                     .getBytes(StandardCharsets.UTF_8);

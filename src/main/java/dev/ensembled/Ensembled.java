@@ -62,33 +62,33 @@ public final class Ensembled {
             CompletionCommand.class,
             CompleteCommand.class);
 
-    /** Completion is that of all commands. */
+    /** The completion commands need to see all other commands. */
     private static final Set<Class<?>> NEED_ALL = Set.of(CompletionCommand.class, CompleteCommand.class);
 
     private Ensembled() {}
 
-    /** Ends the process with the exit code of the command: 0 for success, 2 for invalid arguments. */
+    /** Exits with the command's exit code: 0 for success, 2 for invalid arguments. */
     public static void main(String... args) {
-        // Java writes ASCII where no locale is set, as in cron and in many containers.
+        // Java writes ASCII if no locale is set, as in cron and in many containers.
         System.setOut(new PrintStream(System.out, true, UTF_8));
         System.setErr(new PrintStream(System.err, true, UTF_8));
         CommandLine commands = commandLine(args)
                 .setOut(new PrintWriter(System.out, true, UTF_8))
                 .setErr(new PrintWriter(System.err, true, UTF_8));
         int code = commands.execute(args);
-        // Only complete lines are flushed by themselves
+        // Auto-flush only covers complete lines.
         commands.getOut().flush();
         System.exit(code);
     }
 
     /**
-     * Returns the command line for these arguments. It has all commands, unless the first argument is the name of one: then
-     * it has that command only, because the options of all commands take a sixth of the time of a command.
+     * Builds the command line for these arguments. If the first argument names a command, only that command is added,
+     * because loading the options of all commands accounts for a sixth of a command's run time.
      */
     public static CommandLine commandLine(String... arguments) {
         CommandLine line = new CommandLine(new Ensembled());
-        // Not a reference to the method: the classes that lambdas name are linked when the class archive is made, and a
-        // linked class with an old class file, as picocli's have, is left out of the archive.
+        // A loop, not a method reference: classes that lambdas refer to are linked when the CDS archive is created, and
+        // linked classes with an old class file version, such as picocli's, are excluded from the archive.
         for (Class<?> command : commands(arguments)) {
             line.addSubcommand(command);
         }

@@ -32,9 +32,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Which packages of the daemon may import which. A package that is not named here imports no other.
- */
+/** Checks the allowed imports between the daemon's packages. A package that is not listed may import no other. */
 class DaemonArchitectureTest {
     private static final String DAEMON = "dev.ensembled";
     private static final String RECONCILER = "dev.ensembled.reconciler..";
@@ -45,7 +43,7 @@ class DaemonArchitectureTest {
             .withImportOption(location -> !location.contains("-tests.jar"))
             .importPackages(DAEMON);
 
-    /** The lowest first. Nothing imports the composition root. */
+    /** Listed from the lowest layer up. Nothing imports the composition root. */
     private static final Map<String, Set<String>> MAY_IMPORT = Map.ofEntries(
             Map.entry("zookeeper", Set.of("common")),
             Map.entry("backup", Set.of("common", "zookeeper")),
@@ -122,7 +120,7 @@ class DaemonArchitectureTest {
         slices().matching(DAEMON + ".(*)..").should().beFreeOfCycles().check(CLASSES);
     }
 
-    /** Each has its entry in the package itself, and layers below it in sub-packages. */
+    /** Each of these packages has its entry point at the top, and lower layers in sub-packages. */
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"cli", "git", "kubernetes", "local", "telemetry", "web"})
     void subPackagesHaveNoImportCyclesAndDoNotImportTheEntry(String name) {
@@ -167,13 +165,13 @@ class DaemonArchitectureTest {
                 .check(CLASSES);
     }
 
-    /** The class with the main method may hand its words to the command line. */
+    /** The main class may pass its output streams to the CLI. */
     private static DescribedPredicate<JavaClass> isTheEntryPoint() {
         return resideInAPackage(DAEMON);
     }
 
     @Test
-    void nothingPrintsToTheConsoleButTheCommandLine() {
+    void onlyTheCliPrintsToTheConsole() {
         noClasses()
                 .that(resideInAPackage(DAEMON + "..").and(not(resideInAnyPackage(DAEMON, DAEMON + ".cli.."))))
                 .should()
@@ -183,7 +181,7 @@ class DaemonArchitectureTest {
                 .check(CLASSES);
     }
 
-    /** Visitors and methods of the type handle each kind, so that the compiler reports every place when a kind is added. */
+    /** Use visitors or methods instead, so that the compiler reports every place to update when a subtype is added. */
     @ParameterizedTest
     @ValueSource(classes = {Step.class, Decision.class, Outcome.class, Server.class})
     void kindsOfSealedTypesAreNotDistinguishedByInstanceof(Class<?> type) {
@@ -193,7 +191,7 @@ class DaemonArchitectureTest {
                 .isEmpty();
     }
 
-    /** Classes whose entries have another lifetime than the ensemble, each with what ends them. */
+    /** Classes whose entries do not share the ensemble's lifetime, each with the reason. */
     private static final Map<String, String> OWN_LIFETIME = Map.of(
             "Jobs", "a restore removes itself when its thread ends",
             "Lifecycle", "tears down what is gone already",
@@ -207,11 +205,12 @@ class DaemonArchitectureTest {
             "FirstStart", "belongs to a listener");
 
     /**
-     * A map of its own would have to be forgotten by hand. Listeners are exempt: they run behind the cycles, and are told in order that
-     * an ensemble is gone. So are records, and the packages that work on one commit at a time.
+     * A plain map would have to be cleaned up by hand. Listeners are exempt, because they run asynchronously and are
+     * notified in order when an ensemble is gone. Records and the packages that process one commit at a time are exempt
+     * too.
      */
     @Test
-    void stateOfEachEnsembleIsKeptInMapsOfInMemoryState() {
+    void perEnsembleStateIsKeptInInMemoryState() {
         assertThat(CLASSES.stream()
                         .filter(not(resideInAnyPackage("..accept..", "..commitplan..", "..git..")))
                         .filter(type -> !type.isRecord())
@@ -225,7 +224,6 @@ class DaemonArchitectureTest {
                 .isSubsetOf(OWN_LIFETIME.keySet());
     }
 
-    /** By this name they are found that need a process for themselves (src/pom.xml). */
     @Test
     void everyPackageStatesItsPurpose() throws IOException {
         try (Stream<Path> files = Files.walk(SOURCES)) {

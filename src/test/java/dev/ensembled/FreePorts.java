@@ -6,20 +6,20 @@ import java.net.ServerSocket;
 import java.util.stream.IntStream;
 
 /**
- * Ports for servers that a test starts. They are below 32768, where Linux begins to assign ports to outgoing
- * connections: a port from there can be in use by a connection before the server listens on it. No port is returned
- * twice, and processes that run at the same time start at different offsets. Thread-safe.
+ * Allocates ports for test servers. They are below 32768, where Linux's ephemeral range begins, because an outgoing
+ * connection could take an ephemeral port before the server binds it. No port is returned twice, and concurrent
+ * processes start at different offsets. Thread-safe.
  */
 public final class FreePorts {
     private static final int LOWEST = 12_000;
-    /** From this one on, the local platform assigns ports. */
+    /** The local platform assigns ports from here up. */
     private static final int END = 20_000;
 
     private static int next = LOWEST + (int) (ProcessHandle.current().pid() * 97 % (END - LOWEST));
 
     private FreePorts() {}
 
-    /** Returns the first of so many consecutive ports that are free at this address. */
+    /** Returns the first of {@code count} consecutive ports that are free on this address. */
     public static synchronized int consecutive(int count, String address) {
         for (int tried = LOWEST; tried < END; tried += count) {
             int first = next + count <= END ? next : LOWEST;

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a reader copies from the manual works, its reference pages are complete, and links into it arrive. */
+/** Checks that the manual's examples work, its reference pages are complete, and links to it resolve. */
 class ManualTest {
     private static final Path ROOT = Golden.projectRoot();
     private static final YAMLMapper YAML = new YAMLMapper();
@@ -38,7 +38,7 @@ class ManualTest {
     Path directory;
 
     @Test
-    void aDefaultInstallationAcceptsEverySpecWithoutAWarning() throws IOException {
+    void defaultInstallationAcceptsEverySpecWithoutAWarning() throws IOException {
         String namespace = yaml("k8s/values.yaml").at("/namespaces/0").asText();
         List<String> specs = yamlBlocks()
                 .filter(block -> block.matches("(?s)(spec:|metadata:|apiVersion: ensembled.dev).*"))
@@ -69,7 +69,9 @@ class ManualTest {
         }
     }
 
-    /** Adds what is required to a part of a spec. This is done as text, so that the reader sees the YAML as it is printed. */
+    /**
+     * Adds the required fields to a spec fragment. It works on text, so the parser sees the YAML exactly as printed.
+     */
     private static String completed(String part) {
         if (part.startsWith("apiVersion:")) {
             return part;
@@ -82,7 +84,7 @@ class ManualTest {
     }
 
     @Test
-    void noPartOfASpecEscapesValidation() throws IOException {
+    void everySpecFragmentIsValidated() throws IOException {
         List<String> fields = names(specSchema().path("properties"));
 
         assertThat(yamlBlocks().map(block -> block.strip().split(":", 2)[0]))
@@ -149,7 +151,7 @@ class ManualTest {
     void specPageHasEveryField() throws IOException {
         List<String> fields = new ArrayList<>();
         specSchema().path("properties").properties().forEach(field -> {
-            // Kubernetes documents the first, and docs/adoption.md the second.
+            // podTemplate is documented by Kubernetes, and adopt in docs/adoption.md.
             boolean elsewhere = Set.of("podTemplate", "adopt").contains(field.getKey());
             List<String> parts = elsewhere ? List.of() : names(field.getValue().path("properties"));
             parts.forEach(part -> fields.add(field.getKey() + "." + part));
@@ -162,22 +164,22 @@ class ManualTest {
     }
 
     @Test
-    void linksOfTheManualArrive() {
+    void linksInTheManualResolve() {
         assertThat(pages().flatMap(page -> found("(?:\\]\\(|src(?:set)?=\")(?!https?:)([^)\"]+)", prose(page))
                         .map(link -> link.group(1))
-                        .filter(link -> !arrives(page.getParent(), link.startsWith("#") ? page + link : link))
+                        .filter(link -> !resolves(page.getParent(), link.startsWith("#") ? page + link : link))
                         .map(link -> ROOT.relativize(page) + ": " + link)))
                 .isEmpty();
     }
 
     /** A reference is a path, with an anchor or with the quoted title of a section. */
     @Test
-    void referencesInMessagesAlertsAndCommentsArrive() {
+    void referencesInMessagesAlertsAndCommentsResolve() {
         String reference = "\\b(docs/[\\w/-]+\\.md)(?:(#[\\w-]+)|, \"([A-Z][^\"]+)\"|, ([A-Z]\\w+)\\))?";
         Stream<Path> files = files("reconciler/src/main", "src/main", "k8s", "config-repo-sample", ".ci", ".github");
 
         assertThat(files.flatMap(file -> found(reference, read(file))
-                        .filter(match -> !arrives(ROOT, link(match)))
+                        .filter(match -> !resolves(ROOT, link(match)))
                         .map(match -> ROOT.relativize(file) + ": " + match.group())))
                 .isEmpty();
     }
@@ -187,9 +189,9 @@ class ManualTest {
         return title == null ? reference.group() : reference.group(1) + "#" + anchor(title);
     }
 
-    /** Daemons that are installed print these, whatever today's code does. Gates have their own test. */
+    /** Released daemons print these links, even if the current code does not. Gates have their own test. */
     @Test
-    void linksOfReleasedVersionsStillArrive() {
+    void linksPrintedByReleasedVersionsStillResolve() {
         assertThat(List.of(
                         "adoption.md",
                         "backups.md#destinations",
@@ -201,10 +203,10 @@ class ManualTest {
                         "tls.md",
                         "traces.md",
                         "users.md"))
-                .allMatch(link -> arrives(ROOT.resolve("docs"), link));
+                .allMatch(link -> resolves(ROOT.resolve("docs"), link));
     }
 
-    private static boolean arrives(Path from, String link) {
+    private static boolean resolves(Path from, String link) {
         String[] parts = link.split("#", 2);
         Path target = from.resolve(parts[0]);
         return Files.exists(target)
@@ -213,7 +215,7 @@ class ManualTest {
                                 .anyMatch(heading -> anchor(heading.group(1)).equals(parts[1])));
     }
 
-    /** As GitHub derives it from a heading. */
+    /** Derives an anchor from a heading, as GitHub does. */
     private static String anchor(String heading) {
         return heading.toLowerCase(Locale.ROOT).replaceAll("[^\\w -]", "").replace(' ', '-');
     }
@@ -238,7 +240,7 @@ class ManualTest {
         return variables;
     }
 
-    /** The names in the first column of a page's tables, each with the second column of its first row. */
+    /** Maps the names in the first column of a page's tables to the second column of their first row. */
     private static Map<String, String> rows(String page, String name) {
         Map<String, String> rows = new TreeMap<>();
         found("(?m)^\\|([^|]*)\\|([^|]*)\\|", read(ROOT.resolve(page)))
@@ -290,7 +292,7 @@ class ManualTest {
         return Pattern.compile(regex).matcher(text).results();
     }
 
-    /** Also reads files that are not text. */
+    /** Also tolerates binary files. */
     private static String read(Path file) {
         try {
             return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Flux removes the fields of every field manager whose name starts with "kubectl". So a printed command that sets a field of an existing
- * object must name another manager. Removals need none.
+ * Flux removes the fields of every field manager whose name starts with "kubectl". A printed command that sets a field
+ * of an existing object must therefore use a different field manager. Removals need none.
  */
 class PrintedCommandsTest {
     private static final Pattern CHANGE = Pattern.compile(

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Searches the objects of the daemon that can be reached from one of them for what is kept of an ensemble. */
+/** Searches the daemon's object graph for state that is retained for an ensemble. */
 public final class Retained {
     private final EnsembleId ensemble;
     private final Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -21,7 +21,7 @@ public final class Retained {
         this.ensemble = ensemble;
     }
 
-    /** Returns the fields that hold the id of the ensemble, or a text with its name. Objects of tests are not searched. */
+    /** Returns the fields that hold the ensemble's id, or a string with its name. Test objects are skipped. */
     public static Set<String> mentions(Object root, EnsembleId ensemble) {
         Retained search = new Retained(ensemble);
         search.visit(root, "");
@@ -42,7 +42,7 @@ public final class Retained {
             }
         } else if (value instanceof Optional<?> optional) {
             visit(optional.orElse(null), field);
-        } else if (isOfTheDaemon(value.getClass())) {
+        } else if (isDaemonClass(value.getClass())) {
             fields(value);
         }
     }
@@ -60,7 +60,7 @@ public final class Retained {
         }
     }
 
-    private static boolean isOfTheDaemon(Class<?> type) {
+    private static boolean isDaemonClass(Class<?> type) {
         return type.getName().startsWith("dev.ensembled.")
                 && !type.getProtectionDomain()
                         .getCodeSource()

@@ -14,7 +14,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** docs/invariants.md names what enforces and tests each safety rule: no rule loses its only test unseen. */
+/**
+ * Checks the code and tests that docs/invariants.md lists for each rule, so that no rule loses its only test unnoticed.
+ */
 class SafetyRulesTest {
     private static final Path ROOT = Path.of(System.getProperty("basedir", "."), "..");
     private static final Pattern NAME = Pattern.compile("`([A-Z]\\w+)(?:\\.(\\w+))?`");
@@ -22,7 +24,7 @@ class SafetyRulesTest {
     private static final Pattern LONG_TEST = Pattern.compile("(?m)^    @Tag\\(\"long\"\\)");
     private static final Pattern LONG_CLASS = Pattern.compile("(?m)^@Tag\\(\"long\"\\)");
 
-    /** The source of each class of both modules, by the name of the class. */
+    /** The source of each class in both modules, by class name. */
     private static final Map<String, String> SOURCES = new HashMap<>();
 
     private static List<String> rules;
@@ -66,7 +68,7 @@ class SafetyRulesTest {
         return rule.lines().findFirst().orElseThrow();
     }
 
-    /** The classes, and methods of classes, in the parts "Gates", "Tests" and "Simulation" of a rule. */
+    /** The classes and methods named in a rule's "Gates", "Tests" and "Simulation" items. */
     private static Stream<MatchResult> named(String rule) {
         return NAME.matcher(rule.substring(rule.indexOf("- **Gates**"))).results();
     }
@@ -76,7 +78,7 @@ class SafetyRulesTest {
         return source != null && (name.group(2) == null || source.contains(" " + name.group(2) + "("));
     }
 
-    /** Whether the named method is a test without the tag, or if only a class is named, any of its methods. */
+    /** Whether the named method, or any method of the named class, is a test that is not tagged as long. */
     private static boolean runsInEachBuild(MatchResult name) {
         String source = SOURCES.getOrDefault(name.group(1), "");
         return name.group(1).endsWith("Test")

@@ -22,7 +22,7 @@ class TestGroupsTest {
     private static final JavaClasses TESTS = new ClassFileImporter()
             .importPaths(ROOT.resolve("target/test-classes"), ROOT.resolve("reconciler/target/test-classes"));
 
-    /** By name, or this class would depend on them. */
+    /** Listed as strings, so that this class does not depend on them. */
     private static final Set<String> STARTERS = Set.of(
             "java.lang.ProcessBuilder",
             "com.microsoft.playwright.Playwright",

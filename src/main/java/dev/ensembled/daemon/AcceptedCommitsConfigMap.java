@@ -12,12 +12,12 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.util.Optional;
 
-/** The last accepted commit, in a ConfigMap in the namespace of the daemon. */
+/** Stores the last accepted commit in a ConfigMap in the daemon's namespace. */
 record AcceptedCommitsConfigMap(SourceRecord history) implements AcceptedCommits {
     private static final ObjectMapper JSON = JsonFile.JSON;
     private static final String DEFAULT_NAMESPACE = "default";
 
-    /** The record of a source; installations that share a namespace have one each for each of their sources. */
+    /** Returns a source's record. The key includes the installation, because installations may share a namespace. */
     static AcceptedCommitsConfigMap of(KubernetesClient client, String installation, String source) {
         String owner = source.equals(Origin.DEFAULT_NAME) ? installation : installation + "_" + source;
         String key = owner.matches("[-._a-zA-Z0-9]{1,100}") ? owner : Digest.of(owner);

@@ -8,15 +8,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** The last accepted commit, in a file of the state directory. */
+/** Stores the last accepted commit in a file in the state directory. */
 record AcceptedCommitsFile(JsonFile file) implements AcceptedCommits {
 
-    /** The record of a source. */
+    /** Returns a source's record. */
     static AcceptedCommitsFile in(Path directory, String source) {
         String suffix = source.equals(Origin.DEFAULT_NAME) ? "" : "-" + source;
         return new AcceptedCommitsFile(new JsonFile(
                 directory.toAbsolutePath().resolve("source-history" + suffix + ".json"),
-                "It has the last commit that was accepted from Git."));
+                "It records the last commit that was accepted from Git."));
     }
 
     @Override

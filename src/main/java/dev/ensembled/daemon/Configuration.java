@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What people list in the settings and in mounted files.
+ * The sources, receivers and backup destinations configured in the settings and mounted files.
  *
- * @param problem why that is invalid, and what to correct; then the lists are empty
+ * @param problem why the configuration is invalid and how to correct it; if present, the other components are empty
  */
 record Configuration(
         List<SourceSettings> sources, List<Receiver> receivers, Destinations destinations, Optional<String> problem) {

@@ -25,10 +25,11 @@ import java.util.SortedMap;
 import org.jboss.logging.Logger;
 
 /**
- * Starts and stops the {@link Parts} of the daemon, in their order.
+ * Starts and stops the daemon's {@link Parts} in order.
  *
- * <p>The start only begins things, so that the health endpoints answer soon, and say what is still missing. With an invalid
- * configuration they are all that works: people find the reason there, and a container that ends again and again hides it.
+ * <p>Startup does not wait for the parts, so the health endpoints respond early and report what is still missing. With
+ * an invalid configuration, only the health endpoints work. Users find the reason there, whereas a crash loop would
+ * hide it.
  */
 @Singleton
 public class Daemon implements DaemonState {
@@ -78,7 +79,7 @@ public class Daemon implements DaemonState {
             EndpointsReport endpoints,
             LiveView terminal)
             throws IOException, InterruptedException {
-        // First, so that a port that is in use prevents the start before anything happens to an ensemble
+        // Open the port first, so that a port conflict aborts startup before any ensemble is touched.
         webhooks.open();
         if (!runs()) {
             LogEntry.of("invalid configuration, no ensemble is reconciled")
@@ -99,7 +100,7 @@ public class Daemon implements DaemonState {
         }
         runtime.watch(driver::changed);
         driver.start(settings.workers());
-        // Whoever leads runs the cycles, follows Git, and reports to the forges
+        // Only the active replica reconciles, follows Git, and reports to Git providers.
         runtime.leadership().start(takeover);
         FetchSignal.listen(hints::fetch);
     }
@@ -116,7 +117,7 @@ public class Daemon implements DaemonState {
         driver.close();
         backups.close();
         planned.close();
-        // Another replica may lead from now on
+        // From here on, another replica may take over.
         runtime.leadership().close(driver.atRest());
         runtime.close();
         telemetry.close();

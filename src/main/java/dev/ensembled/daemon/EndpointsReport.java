@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
-/** Keeps the endpoints file up to date, in which scripts find the addresses of the local platform. */
+/** Maintains the endpoints file, where scripts find the addresses of the servers in local mode. */
 @Singleton
 public class EndpointsReport implements Driver.Listener {
     private final PlatformRuntime runtime;
@@ -27,17 +27,17 @@ public class EndpointsReport implements Driver.Listener {
         this.port = port;
     }
 
-    /** Returns the address of the status page. */
+    /** Returns the URL of the web UI. */
     String web() {
         return "http://127.0.0.1:" + port + "/";
     }
 
-    /** Returns the address of the health endpoints. */
+    /** Returns the URL of the health endpoints. */
     String health() {
         return web() + "q/health";
     }
 
-    /** Returns the addresses for clients with TLS, in the format of a connect string; empty if the servers have none. */
+    /** Returns the connect string for TLS clients; empty if the servers have no TLS port. */
     Optional<String> tlsConnectString(EnsembleId id) {
         return runtime.services(id).values().stream()
                 .flatMap(services -> Stream.ofNullable(services.get(ServerTls.PORT_NAME)))

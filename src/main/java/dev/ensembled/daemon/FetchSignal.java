@@ -11,23 +11,23 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jboss.logging.Logger;
 
-/** Handles SIGHUP as a hint that there may be a new commit, unless it says that the terminal of the daemon was closed. */
+/** Triggers a fetch on SIGHUP, or exits if the signal means that the daemon's terminal was closed. */
 final class FetchSignal {
     private static final Logger LOG = Logger.getLogger(FetchSignal.class);
 
-    /** As shells report a process that SIGHUP has ended. */
-    private static final int HUNG_UP = 129;
+    /** The exit code that shells report for a process killed by SIGHUP. */
+    private static final int HANGUP_EXIT_CODE = 129;
 
-    /** Some terminals send the signal first, and close when the shell has ended. */
-    private static final Duration CLOSING = Duration.ofSeconds(5);
+    /** Some terminals send the signal first, and close only after the shell has exited. */
+    private static final Duration CLOSE_DELAY = Duration.ofSeconds(5);
 
     private static final Duration POLL = Duration.ofMillis(100);
 
     private FetchSignal() {}
 
     /**
-     * Listens from now on. The JDK handles signals in a class that is supported but not part of its documented API, and any
-     * reference to it causes a compiler warning that cannot be suppressed; hence the reflection.
+     * Installs the handler. It uses reflection, because {@code sun.misc.Signal} is supported but undocumented, and any
+     * direct reference causes a compiler warning that cannot be suppressed.
      */
     static void listen(Runnable fetch) {
         AtomicBoolean inTerminal = watchTerminal();
@@ -38,7 +38,7 @@ final class FetchSignal {
                     FetchSignal.class.getClassLoader(), new Class<?>[] {handler}, (proxy, method, arguments) -> {
                         fetch.run();
                         if (inTerminal.get()) {
-                            endIfTerminalCloses();
+                            exitIfTerminalCloses();
                         }
                         return null;
                     });
@@ -51,16 +51,19 @@ final class FetchSignal {
         }
     }
 
-    /** Returns whether there is a terminal, or was one a moment ago. A daemon that was disowned outlives its terminal, and SIGHUP is a hint again. */
+    /**
+     * Tracks whether the process has a terminal, or had one a moment ago. A disowned daemon outlives its terminal, and
+     * SIGHUP then only triggers a fetch.
+     */
     private static AtomicBoolean watchTerminal() {
         AtomicBoolean recent = new AtomicBoolean(hasTerminal());
         Thread watch = new Thread(
                 () -> {
                     try {
                         while (hasTerminal()) {
-                            Thread.sleep(CLOSING.toMillis());
+                            Thread.sleep(CLOSE_DELAY.toMillis());
                         }
-                        Thread.sleep(CLOSING.toMillis());
+                        Thread.sleep(CLOSE_DELAY.toMillis());
                         recent.set(false);
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
@@ -72,17 +75,17 @@ final class FetchSignal {
         return recent;
     }
 
-    /** Each signal is handled in a thread of its own, so this delays no other one. */
-    private static void endIfTerminalCloses() throws InterruptedException {
-        long end = System.nanoTime() + CLOSING.toNanos();
+    /** Each signal is handled in its own thread, so waiting here delays no other signal. */
+    private static void exitIfTerminalCloses() throws InterruptedException {
+        long deadline = System.nanoTime() + CLOSE_DELAY.toNanos();
         while (hasTerminal()) {
-            if (System.nanoTime() - end > 0) {
+            if (System.nanoTime() - deadline > 0) {
                 return;
             }
             Thread.sleep(POLL.toMillis());
         }
         LogEntry.of("the terminal was closed, this process ends").info(LOG);
-        Quarkus.asyncExit(HUNG_UP);
+        Quarkus.asyncExit(HANGUP_EXIT_CODE);
     }
 
     /** Whether this process has a controlling terminal, wherever its input and output are redirected. */

@@ -66,7 +66,7 @@ final class KubernetesRuntime implements PlatformRuntime {
         lifecycle = new Lifecycle(client, cache, store, SourceList.isConfigured(settings), clock);
     }
 
-    /** This process is one of several replicas if the settings name a lease; otherwise it is the only one. */
+    /** Uses leader election if a Lease is configured; otherwise this is the only replica. */
     private static Leadership leadership(Settings settings, Clock clock) {
         return settings.lease()
                 .name()

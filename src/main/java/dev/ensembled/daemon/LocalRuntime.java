@@ -29,7 +29,7 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.jboss.logging.Logger;
 
-/** Runs ensembles as processes on this machine, with a directory as the store. Ends the processes when it is closed. */
+/** Runs ensembles as local processes, with a directory as the store. Closing it stops the processes. */
 final class LocalRuntime implements PlatformRuntime {
     private static final Logger LOG = Logger.getLogger(LocalRuntime.class);
 
@@ -48,7 +48,7 @@ final class LocalRuntime implements PlatformRuntime {
         store = new LocalStore(dir, clock);
         endpoints = new Endpoints(dir);
         platform = LocalPlatform.open(dir, probe, clock, id -> changed.accept(id));
-        // After the directory is locked: another daemon on it would replace the token, and then fail to start.
+        // Lock the directory first: otherwise a second daemon would replace the token before failing to start.
         token = LocalToken.create(dir);
     }
 
@@ -62,13 +62,13 @@ final class LocalRuntime implements PlatformRuntime {
         return store;
     }
 
-    /** The directory has one daemon, so it has one record for each source. */
+    /** Only one daemon uses the directory, so one record per source is enough. */
     @Override
     public AcceptedCommits acceptedCommits(String source) {
         return AcceptedCommitsFile.in(dir, source);
     }
 
-    /** The directory is locked, so that no other daemon uses it. */
+    /** No election is needed, because the directory is locked. */
     @Override
     public Leadership leadership() {
         return leadership;
@@ -104,7 +104,7 @@ final class LocalRuntime implements PlatformRuntime {
         changed = listener;
         store.listen(listener);
         platform.resume();
-        endRemovedEnsembles();
+        stopRemovedEnsembles();
     }
 
     @Override
@@ -124,8 +124,8 @@ final class LocalRuntime implements PlatformRuntime {
         store.forget(id);
     }
 
-    /** A daemon that was killed may have removed an ensemble without ending its servers. */
-    private void endRemovedEnsembles() throws IOException {
+    /** A killed daemon may have removed an ensemble without stopping its servers. */
+    private void stopRemovedEnsembles() throws IOException {
         for (EnsembleId id : store.removed()) {
             platform.end(id);
             store.forget(id);

@@ -26,7 +26,7 @@ import jakarta.inject.Singleton;
 import java.io.IOException;
 import java.time.Clock;
 
-/** Makes the parts of the daemon, each from those that it needs. None of them acts before {@link Daemon} starts it. */
+/** Creates and wires the daemon's components. None of them acts until {@link Daemon} starts it. */
 @Singleton
 final class Parts {
     private static final Clock CLOCK = Clock.systemUTC();
@@ -64,7 +64,7 @@ final class Parts {
         return runtime.events();
     }
 
-    /** Tells of each change through the driver, which is made after it. */
+    /** The driver is looked up lazily, because it depends on this bean. */
     @Produces
     @Singleton
     BackupRuns backups(Configuration configuration, PlatformRuntime runtime, Instance<Driver> driver) {
@@ -81,7 +81,7 @@ final class Parts {
     @Singleton
     Driver driver(Settings settings, PlatformRuntime runtime, BackupRuns backups) {
         SanityTest test = new ZooKeeperSanityTest(runtime::superPasswords);
-        // It writes, and so must not begin while this replica may not act
+        // The sanity test writes, so only the active replica may run it.
         SanityTest fenced = (ensemble, writer, reader) -> {
             runtime.leadership().check("sanity test of " + ensemble);
             return test.writeAndReadBack(ensemble, writer, reader);

@@ -28,66 +28,66 @@ interface PlatformRuntime extends AutoCloseable {
     /** Copies and replaces the data of ensembles, for backups. */
     EnsembleData data();
 
-    /** What the platform knows about changes without making them. */
+    /** Predicts the effect of changes without making them. */
     DryRun dryRun();
 
     /** The latest events that this process published. */
     RecentEvents events();
 
-    /** Decides what people and clients of the API may do. */
+    /** Authorizes users and API clients. */
     Logins logins();
 
     /**
-     * Returns the record of the last accepted commit of a source, in a place that survives the daemon.
+     * Returns the durable record of a source's last accepted commit.
      *
      * @param source the name of the source
      */
     AcceptedCommits acceptedCommits(String source);
 
-    /** Returns all passwords of the ensemble's super user that one of its servers may know, the newest first. */
+    /** Returns all super user passwords that the ensemble's servers may know, newest first. */
     List<String> superPasswords(EnsembleId id);
 
     /** Decides whether this replica may act. */
     Leadership leadership();
 
-    /** Reads what a replica that led before may have written last. Called once, before this replica acts. */
+    /** Reads the last writes of the previously active replica. Called once, before this replica acts. */
     default void catchUp() {}
 
-    /** Starts to watch and to keep servers running; reports every ensemble of which anything changed, on any thread. */
+    /** Starts watching and keeping servers running. The callback gets each changed ensemble, on any thread. */
     void watch(Consumer<EnsembleId> changed) throws IOException;
 
-    /** Whether the whole store has been read once. Before that, nothing follows from what is absent. */
+    /** Whether the whole store has been read once. Until then, a missing entry means nothing. */
     default boolean complete() {
         return true;
     }
 
-    /** Returns why this replica must not act now, for example because the platform cannot be reached; empty if it may. */
+    /** Returns why this replica must not act now, such as an unreachable platform; empty if it may act. */
     Optional<String> problem();
 
-    /** Returns the namespaces that this replica may not read, with the reason: it does nothing there. */
+    /** Returns the namespaces that this replica is not allowed to read, and so ignores, each with the reason. */
     default SortedMap<String, String> refusedNamespaces() {
         return new TreeMap<>();
     }
 
-    /** Handles that the store no longer contains this ensemble: ends what still runs of it, if nothing else does. */
+    /** Called when an ensemble leaves the store. Stops its remaining servers, unless the platform does that itself. */
     default void gone(EnsembleId id) {}
 
-    /** Returns how many requests were sent to the API server, by HTTP method; empty if the platform has none. */
+    /** Returns the number of API server requests by HTTP method; empty if the platform has no API server. */
     default Map<String, Long> apiRequests() {
         return Map.of();
     }
 
-    /** Returns the process ids of an ensemble by member, if the platform runs them as local processes. */
+    /** Returns an ensemble's process ids by member, in local mode. */
     default Map<Integer, Long> pids(EnsembleId id) {
         return Map.of();
     }
 
-    /** Returns the addresses that the servers of an ensemble offer over HTTP, by member and name, on the local platform. */
+    /** Returns the HTTP addresses of an ensemble's servers by member and name, in local mode. */
     default Map<Integer, SortedMap<String, String>> services(EnsembleId id) {
         return Map.of();
     }
 
-    /** Publishes the addresses for scripts, if the platform has a place for them. */
+    /** Publishes the addresses for scripts, if the platform supports that. */
     default void publish(Endpoints.Content content) {}
 
     @Override

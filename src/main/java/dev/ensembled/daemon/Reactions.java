@@ -15,8 +15,8 @@ import java.util.Optional;
 import org.jboss.logging.Logger;
 
 /**
- * Makes the sources compare their commits with the store again when a cycle found a reason: another client changed a spec or
- * deleted an ensemble, or a person confirmed a removal. Announces what follows from an accepted commit.
+ * Reacts to reconciliation results. Makes the sources resync with the store when another client changed a spec or
+ * deleted an ensemble, or when the user confirmed a removal. Also announces the plan of an accepted commit.
  */
 record Reactions(EnsembleStore store, Sources sources, PlannedEvents planned) implements Driver.Listener {
     private static final Logger LOG = Logger.getLogger(Reactions.class);
@@ -38,7 +38,7 @@ record Reactions(EnsembleStore store, Sources sources, PlannedEvents planned) im
         sources.resync();
     }
 
-    /** Whether a removal waits for a confirmation that a person has given since then. */
+    /** Whether the user has confirmed a pending removal. */
     private boolean removalIsConfirmed(EnsembleId id, ReconcileResult latest) {
         Optional<String> commit = latest.result()
                 .flatMap(result -> Optional.ofNullable(result.status().source()))

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.function.IntFunction;
 
 /**
- * The requests of the Kubernetes platform to ZooKeeper, carried out by the ZooKeeper package.
+ * Implements the Kubernetes platform's ZooKeeper requests, using the {@code zookeeper} package.
  *
- * @param fence is asked before each request
+ * @param fence checked before each request
  */
 record ServerAdministration(Reconfigurer reconfigurer, SnapshotRequest snapshots, Fence fence)
         implements Administration {

@@ -15,22 +15,22 @@ import java.util.Optional;
 import org.jboss.logging.Logger;
 
 /**
- * What this replica does when its part in the election changes. When it leads, it begins to act, on a thread of its own; until
- * that is done, nothing is changed.
+ * Reacts to leader election. When this replica becomes active, a background thread takes the following steps, and
+ * nothing is changed before that:
  *
  * <ol>
- *   <li>Wait until the whole store has been read: a spec must not look new only because it was not read yet.
- *   <li>Catch up with what the replica that led before may have written last.
- *   <li>Run the cycles.
- *   <li>Follow the Git sources, and report to the forges.
+ *   <li>Wait until the whole store has been read, so that no existing spec looks new.
+ *   <li>Catch up with the last writes of the previously active replica.
+ *   <li>Start reconciling.
+ *   <li>Start following the Git sources and reporting to Git providers.
  * </ol>
  */
 final class Takeover implements Leadership.Listener {
     private static final Logger LOG = Logger.getLogger(Takeover.class);
     private static final long POLL_MILLIS = 50;
-    private static final long AGAIN_MILLIS = 1000;
+    private static final long RETRY_MILLIS = 1000;
 
-    /** EX_TEMPFAIL of sysexits: the kubelet starts the container again. */
+    /** EX_TEMPFAIL from sysexits. The kubelet restarts the container. */
     private static final int LEADERSHIP_LOST = 75;
 
     private final PlatformRuntime runtime;
@@ -48,7 +48,7 @@ final class Takeover implements Leadership.Listener {
         this.hints = hints;
     }
 
-    /** Returns why this replica leads and does not act yet; empty if it acts, or does not lead. */
+    /** Returns why this replica was elected but is not acting yet; empty if it is acting or on standby. */
     Optional<String> problem() {
         return problem;
     }
@@ -60,12 +60,12 @@ final class Takeover implements Leadership.Listener {
 
     @Override
     public void leads() {
-        Thread thread = new Thread(this::begin, "takeover");
+        Thread thread = new Thread(this::takeOver, "takeover");
         thread.setDaemon(true);
         thread.start();
     }
 
-    /** A process leads once: what it knows may be outdated, so another process begins from what is observed. */
+    /** A process is active only once. Its state may now be stale, so it exits and a new process starts afresh. */
     @Override
     public void lost() {
         Quarkus.asyncExit(LEADERSHIP_LOST);
@@ -76,13 +76,13 @@ final class Takeover implements Leadership.Listener {
         hints.receive(hint);
     }
 
-    private void begin() {
+    private void takeOver() {
         try {
             while (!runtime.complete()) {
                 Thread.sleep(POLL_MILLIS);
             }
-            while (!caughtUp()) {
-                Thread.sleep(AGAIN_MILLIS);
+            while (!tryCatchUp()) {
+                Thread.sleep(RETRY_MILLIS);
             }
             driver.lead();
             sources.start();
@@ -92,27 +92,27 @@ final class Takeover implements Leadership.Listener {
         }
     }
 
-    private boolean caughtUp() {
+    private boolean tryCatchUp() {
         try {
             runtime.catchUp();
             problem = Optional.empty();
             return true;
         } catch (RetryLaterException e) {
-            notYet(e.getMessage(), null);
+            reportDelay(e.getMessage(), null);
         } catch (RuntimeException e) {
-            notYet(e.toString(), e);
+            reportDelay(e.toString(), e);
         }
         return false;
     }
 
-    /** Logs the same reason once. */
-    private void notYet(String reason, Throwable bug) {
-        Optional<String> now = Optional.of("cannot take over yet: " + DisplayText.sentences(reason));
-        if (!problem.equals(now)) {
+    /** Logs a repeated reason only once. */
+    private void reportDelay(String reason, Throwable bug) {
+        Optional<String> current = Optional.of("cannot take over yet: " + DisplayText.sentences(reason));
+        if (!problem.equals(current)) {
             LogEntry.of("cannot take over yet, retrying")
                     .with(LogKey.REASON, reason)
                     .log(LOG, Logger.Level.WARN, bug);
         }
-        problem = now;
+        problem = current;
     }
 }

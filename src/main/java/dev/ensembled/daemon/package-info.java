@@ -1,2 +1,2 @@
-/** The composition root: how the parts are connected. The only package that imports all others. */
+/** The composition root, which wires the components together. This is the only package that imports all others. */
 package dev.ensembled.daemon;

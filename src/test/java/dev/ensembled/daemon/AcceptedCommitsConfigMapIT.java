@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The record in a real cluster, with the rights of k8s/base and no others. */
+/** Tests the record in a real cluster, with only the RBAC permissions from k8s/base. */
 @Tag("api-server")
 class AcceptedCommitsConfigMapIT {
     private static final Path RIGHTS = Path.of("../k8s/base/source-history.yaml");
@@ -95,7 +95,7 @@ class AcceptedCommitsConfigMapIT {
     }
 
     @Test
-    void theRecordOfAnotherDaemonIsNotOverwritten() throws Exception {
+    void recordOfAnotherDaemonIsNotOverwritten() throws Exception {
         AcceptedCommitsConfigMap frozen = AcceptedCommitsConfigMap.of(daemon, "prod", "default");
         AcceptedCommitsConfigMap leader = AcceptedCommitsConfigMap.of(daemon, "prod", "default");
         assertThat(frozen.read()).isEqualTo(leader.read());
@@ -113,7 +113,7 @@ class AcceptedCommitsConfigMapIT {
     }
 
     @Test
-    void damagedRecordIsAnErrorThatNamesItsPlace() {
+    void damagedRecordIsAnErrorThatNamesItsLocation() {
         administrator
                 .resource(new ConfigMapBuilder()
                         .withNewMetadata()
@@ -130,7 +130,7 @@ class AcceptedCommitsConfigMapIT {
     }
 
     @Test
-    void withoutTheRightsTheErrorNamesTheRole() {
+    void missingPermissionErrorNamesTheRole() {
         administrator
                 .rbac()
                 .roleBindings()
@@ -146,7 +146,7 @@ class AcceptedCommitsConfigMapIT {
     }
 
     @Test
-    void theRightsAreForThisConfigMapOnly() {
+    void permissionsCoverOnlyThisConfigMap() {
         assertThatThrownBy(() -> daemon.configMaps()
                         .inNamespace(namespace)
                         .withName("another")

@@ -38,7 +38,7 @@ class AcceptedCommitsFileTest {
                 "{\"repository\":\"r\",\"reference\":\"b\"}",
                 "{\"repository\":\"r\",\"reference\":\"b\",\"commit\":\"123\"}"
             })
-    void damagedRecordIsAnErrorAndNotTheAbsenceOfOne(String content) throws Exception {
+    void damagedRecordIsAnErrorRatherThanEmpty(String content) throws Exception {
         AcceptedCommitsFile history = AcceptedCommitsFile.in(directory, "default");
         Files.writeString(directory.resolve("source-history.json"), content);
 

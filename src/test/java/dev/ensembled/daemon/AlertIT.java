@@ -24,14 +24,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real Prometheus, with the alerts that we ship, scrapes the packaged daemon. */
+/** Runs a real Prometheus with the shipped alerting rules against the packaged daemon. */
 @Tag("integration")
 class AlertIT {
     private static final String FILE = "ensembles/production/zookeeper.yaml";
     private static final String OPTION = "\n    options: [\"-XX:MaxTenuringThreshold=99\"]";
     private static final Path RULES = Path.of("../k8s/components/metrics/prometheus-rule.yaml");
 
-    /** One for all requests: each client has connections of its own, and Prometheus lets the 513th wait for five minutes. */
+    /** Shared, because each client opens its own connections, and Prometheus makes the 513th wait for five minutes. */
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     @TempDir
@@ -44,7 +44,7 @@ class AlertIT {
     @AfterEach
     void end() throws IOException, InterruptedException {
         if (prometheus != null) {
-            // Killed, since its data is not needed, and its orderly end has no deadline
+            // Kill it: its data is not needed, and a graceful shutdown has no deadline.
             prometheus.destroyForcibly().waitFor();
         }
         if (daemon != null) {
@@ -60,7 +60,7 @@ class AlertIT {
         startPrometheus();
         LocalDaemon.eventually("Prometheus is ready", this::isReady);
 
-        // When a push makes the first server that is restarted crash
+        // When a push makes the first restarted server crash
         daemon.push(FILE, text -> text.replace("heap: 256Mi", "heap: 256Mi" + OPTION)
                 .replace("settle: 5s", "settle: 1s")
                 .replace("progressDeadline: 5m", "progressDeadline: 10s"));
@@ -72,13 +72,13 @@ class AlertIT {
         assertThat(query("ensembled_members_healthy{ensemble=\"production\"}").toString())
                 .contains("\"2\"");
 
-        // And ends after the change is reverted
+        // And the alert resolves after the change is reverted
         daemon.push(FILE, text -> text.replace(OPTION, ""));
         daemon.awaitWell("zookeeper/production");
         LocalDaemon.eventually("the alert ends", () -> alerts().isEmpty());
     }
 
-    /** With the shipped rules; only the time for which an alert must last is shorter. */
+    /** Starts Prometheus with the shipped rules, changed only to fire sooner. */
     private void startPrometheus() throws Exception {
         List<String> resource = Files.readAllLines(RULES);
         Files.write(

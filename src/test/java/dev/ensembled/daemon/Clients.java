@@ -12,7 +12,7 @@ import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 
-/** Requests of an ensemble's client, and requests of an operator to a server. */
+/** Helpers for ZooKeeper client requests and four-letter words. */
 final class Clients {
     private static final int TIMEOUT_MILLIS = 20_000;
 

@@ -47,7 +47,7 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Many ensembles that are created and removed, a commit of invalid files, and clients that do not finish their requests. */
+/** Stresses the daemon with ensemble churn, a commit full of invalid files, and clients that never finish a request. */
 @Tag("long")
 @QuarkusTest
 @TestProfile(CrowdQuarkusTest.Profile.class)
@@ -61,7 +61,7 @@ class CrowdQuarkusTest {
     @ConfigProperty(name = "quarkus.http.test-port")
     int port;
 
-    /** A repository of invalid files, and a runtime with ever more ensembles. */
+    /** A repository of invalid files, and a runtime with a growing number of ensembles. */
     public static class Profile implements QuarkusTestProfile {
         @Override
         public Map<String, String> getConfigOverrides() {
@@ -138,7 +138,7 @@ class CrowdQuarkusTest {
     }
 
     @Test
-    void aThousandBadFilesAreShownInPart() throws Exception {
+    void thousandBadFilesAreReportedInPart() throws Exception {
         String body = Polling.within(Duration.ofMinutes(1))
                 .until(() -> well().body(), text -> text.contains("violation-1\""));
 
@@ -184,7 +184,7 @@ class CrowdQuarkusTest {
     private static void drain(InputStream in) throws IOException {
         try {
             while (in.read() >= 0) {
-                // an answer with a reason
+                // Skip the error response.
             }
         } catch (java.net.SocketException e) {
             assertThat(e).hasMessageContaining("reset");
@@ -209,7 +209,7 @@ class CrowdQuarkusTest {
         }
     }
 
-    /** A store in which every list of the ensembles is another one. */
+    /** A store that returns a different list of ensembles each time. */
     private static final class Crowd extends StubStore {
         private static final int MOST = 2_000;
 

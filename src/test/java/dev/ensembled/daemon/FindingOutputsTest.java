@@ -130,7 +130,7 @@ class FindingOutputsTest {
     }
 
     @Test
-    void getNamesAllFindingsHoweverManyThereAre() {
+    void getListsAllFindings() {
         Condition[] all = Stream.of(VitalSign.values())
                 .map(sign -> finding(sign, "Rising", MESSAGE))
                 .toArray(Condition[]::new);
@@ -141,7 +141,7 @@ class FindingOutputsTest {
     }
 
     @Test
-    void messageStaysText() throws IOException {
+    void messageIsEscaped() throws IOException {
         ReconcileResult latest = result(SETTLED, finding(VitalSign.DISK, "Slow", "<script>\u001b[2J\nforged"));
 
         assertThat(texts(latest).values())
@@ -177,7 +177,7 @@ class FindingOutputsTest {
                 "/q/health/well", health(latest).getData().orElseThrow().toString());
     }
 
-    /** The CLI reads the plan from the daemon's JSON, so the texts are made from that. */
+    /** The CLI reads the plan from the daemon's JSON, so the output is rendered from that JSON. */
     private static void assertPlanned(EnsembleStatus status, VitalSign sign) throws IOException {
         List<EvictionTrial> evictions = List.of(new EvictionTrial(1, "kafka-0", true, null, null));
         EnsemblePlan restart = new EnsemblePlan(
@@ -267,7 +267,7 @@ class FindingOutputsTest {
         return lines;
     }
 
-    /** The chart installs the same file of rules as Kustomize. src/test/prometheus/check evaluates the rules. */
+    /** The chart and Kustomize install the same rules file, which src/test/prometheus/check evaluates. */
     private static void assertAlertedAndDocumented(VitalSign sign) throws IOException {
         String runbook = "docs/runbooks/" + sign.alert() + ".md";
         JsonNode rules = new YAMLMapper()

@@ -12,7 +12,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Today's {@code ensembled local} takes over the directory and the servers of a former one, and gives them back. */
+/**
+ * The current {@code ensembled local} takes over the directory and servers of an older version, and hands them back.
+ */
 class FormerLocalDaemonIT {
     private static final String FILE = "ensembles/production/zookeeper.yaml";
     private static final String DEV_FILE = "ensembles/dev/zookeeper.yaml";
@@ -24,7 +26,7 @@ class FormerLocalDaemonIT {
     @EnabledIf(
             value = "dev.ensembled.e2e.harness.Build#hasLatest",
             disabledReason = "the latest release is not in target/latest: .ci/former latest builds it from the history")
-    void todaysDaemonContinuesTheRollOfTheLatestReleaseAndTheOtherWayRound() throws Exception {
+    void rolloutContinuesAcrossUpgradeAndDowngradeWithTheLatestRelease() throws Exception {
         takeTurnsWith(Build.LATEST);
     }
 
@@ -33,7 +35,7 @@ class FormerLocalDaemonIT {
     @EnabledIf(
             value = "dev.ensembled.e2e.harness.Build#hasFormer",
             disabledReason = "the former version is not in target/former: .ci/former builds it from the history")
-    void todaysDaemonContinuesTheRollOfTheFormerOneAndTheOtherWayRound() throws Exception {
+    void rolloutContinuesAcrossUpgradeAndDowngradeWithAnOlderRelease() throws Exception {
         takeTurnsWith(Build.FORMER);
     }
 
@@ -44,15 +46,15 @@ class FormerLocalDaemonIT {
             // Each version restarts the servers for its own zoo.cfg, which must not depend on the time of day.
             daemon.push(DEV_FILE, text -> text.substring(0, text.indexOf("  rollout:")));
             try (Ledger ledger = Ledger.open(daemon.connectString("production"))) {
-                daemon = replacedInARoll(daemon, Build.TODAY, 71);
-                daemon = replacedInARoll(daemon, release, 72);
+                daemon = replaceDuringRollout(daemon, Build.TODAY, 71);
+                daemon = replaceDuringRollout(daemon, release, 72);
                 ledger.stop();
                 List<String> servers = daemon.members("production").values().stream()
                         .map(LocalDaemon.Member::clientAddress)
                         .toList();
                 assertThat(ledger.missingFrom(servers)).isEmpty();
             }
-            // And the usual upgrade keeps the data too: it stops the servers together with the daemon
+            // A normal upgrade, which stops the servers together with the daemon, also keeps the data
             Clients.create(daemon.connectString("dev"), "/kept", "acknowledged");
             daemon.interrupt();
             daemon = LocalDaemon.start(Build.TODAY.root(), dir);
@@ -63,8 +65,11 @@ class FormerLocalDaemonIT {
         }
     }
 
-    /** Kills the daemon when it has restarted one server for a change, and returns the other one when that has restarted them all for its own zoo.cfg. */
-    private LocalDaemon replacedInARoll(LocalDaemon daemon, Build by, int connections) throws Exception {
+    /**
+     * Kills the daemon after the first restart of a rollout and starts the other version. Returns the new daemon once
+     * it has restarted all servers for its own zoo.cfg.
+     */
+    private LocalDaemon replaceDuringRollout(LocalDaemon daemon, Build by, int connections) throws Exception {
         Map<Integer, LocalDaemon.Member> before = daemon.members("production");
         daemon.push(FILE, text -> text.replaceFirst("maxClientCnxns: \\d+", "maxClientCnxns: " + connections)
                 .replace("settle: 5s", "settle: 1s"));

@@ -8,12 +8,12 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * The whole daemon on the local platform, which several test classes share, since each profile starts it again: a source in the
- * environment and another one in a file, which are fetched every ten minutes; a port for webhooks; the log in a file; and all
- * addresses of the machine, as in a cluster.
+ * A local-mode daemon that several test classes share, because each profile restarts Quarkus. It has one source from
+ * the environment and one from a file, both fetched every ten minutes. It also has a webhook port, logs to a file, and
+ * listens on all addresses, as in a cluster.
  */
 public class LaptopProfile implements QuarkusTestProfile {
-    /** The secret of the source {@code team}; the other one has none. */
+    /** The secret of the source {@code team}; the other source has none. */
     public static final String WEBHOOK_SECRET = "S33D-of-the-webhooks";
 
     private static Map<String, String> settings;
@@ -22,7 +22,7 @@ public class LaptopProfile implements QuarkusTestProfile {
     private static ConfigRepo team;
     private static int webhookPort;
 
-    /** Returns the same settings for each class: the daemon goes on running. */
+    /** Returns the same settings for each class, so that the daemon keeps running. */
     @Override
     public synchronized Map<String, String> getConfigOverrides() {
         if (settings == null) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The packaged daemon with a bucket of a real server. */
+/** Tests the packaged daemon with a bucket on a real S3 server. */
 @Tag("long")
 @Tag("integration")
 class LocalBucketIT {
@@ -42,7 +42,7 @@ class LocalBucketIT {
     }
 
     @Test
-    void backupThatASpecAsksForIsInTheBucket() throws Exception {
+    void requestedBackupIsStoredInTheBucket() throws Exception {
         // Given a daemon with a bucket
         server = new MinioServer(Files.createDirectories(dir.resolve("minio")));
         server.createBucket("backups");
@@ -60,7 +60,7 @@ class LocalBucketIT {
                 "ensembles/dev/zookeeper.yaml",
                 text -> text.replaceFirst("\nspec:\n", "\nspec:\n  backup: {destination: bucket}\n"));
 
-        // Then the first one is made at once, and is whole
+        // Then the first backup is taken immediately, and is complete
         Catalog catalog = new Catalog(
                 Destinations.of(Optional.of(file), Optional.empty()).named("bucket"),
                 new EnsembleId("zookeeper", "dev"),
@@ -75,7 +75,7 @@ class LocalBucketIT {
         }
         assertThat(backup.backup().znodes()).isPositive();
 
-        // And a part of it comes back by command, with the permission that the command gets itself
+        // And the CLI restores a subtree, after setting the required annotation itself
         Clients.delete(daemon.connectString("dev"), "/kept");
         LocalDaemon.eventually("the status has the backup", () -> run("backups")
                 .contains(backup.backup().time()));

@@ -22,11 +22,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.StreamSupport;
 
-/** A packaged daemon of the local platform as a child process, observed through its files and its HTTP endpoints. */
+/** A packaged local-mode daemon in a child process, observed through its files and HTTP endpoints. */
 final class LocalDaemon {
     private static final int SIGINT = 2;
 
-    /** For whatever a test waits for. */
+    /** The timeout for all waits. */
     static final Duration TIMEOUT = Duration.ofSeconds(150);
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -41,7 +41,7 @@ final class LocalDaemon {
         this.process = process;
     }
 
-    /** A server as in endpoints.json; without a process its pid is 0. */
+    /** A server from endpoints.json. Its pid is 0 if it is not running. */
     record Member(int id, String role, String clientAddress, long pid) {}
 
     interface Condition {
@@ -62,7 +62,7 @@ final class LocalDaemon {
         return Path.of(System.getProperty("ensembled.root"));
     }
 
-    /** Starts a daemon of the local platform with these settings instead of those of the command {@code local}. */
+    /** Starts a local-mode daemon with these settings instead of those of the {@code local} command. */
     static LocalDaemon start(Path dir, Map<String, String> settings) throws Exception {
         Files.deleteIfExists(dir.resolve("endpoints.json"));
         return start(dir, command(dir, settings));
@@ -78,7 +78,7 @@ final class LocalDaemon {
         return command(Path.of(System.getProperty("java.home")), root(), dir, options, List.of("run"));
     }
 
-    /** Starts a daemon by a command that uses this directory. */
+    /** Starts a daemon with a command that uses this directory. */
     static LocalDaemon start(Path dir, ProcessBuilder command) throws Exception {
         Files.createDirectories(dir);
         return new LocalDaemon(dir, started(dir, command)).awaitStart();
@@ -94,7 +94,7 @@ final class LocalDaemon {
         return this;
     }
 
-    /** The file exists a moment before the server listens. */
+    /** The endpoints file appears shortly before the server listens. */
     private boolean answers() throws Exception {
         try {
             return healthStatus("started") == 200;
@@ -103,7 +103,7 @@ final class LocalDaemon {
         }
     }
 
-    /** Starts a daemon that is expected to exit without a signal; returns its exit code. */
+    /** Starts a daemon that is expected to exit by itself, and returns its exit code. */
     static int runToEnd(Path dir, String... options) throws Exception {
         Process process = launch(root(), dir, List.of(options), local(dir));
         if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
@@ -117,7 +117,7 @@ final class LocalDaemon {
         return List.of("local", "--dir", dir.toString(), "--port", Integer.toString(freePort()));
     }
 
-    /** Of its own, since several daemons run at the same time. */
+    /** Each daemon needs its own port, because several run at the same time. */
     private static int freePort() {
         return FreePorts.consecutive(1, "127.0.0.1");
     }
@@ -127,7 +127,7 @@ final class LocalDaemon {
         return started(dir, command(Path.of(System.getProperty("java.home")), root, dir, options, subcommand));
     }
 
-    /** The command {@code local} with this installation of Java. */
+    /** Returns the {@code local} command for this Java installation. */
     static ProcessBuilder command(Path javaHome, Path dir, String... options) {
         return command(javaHome, root(), dir, List.of(options), local(dir));
     }
@@ -136,14 +136,14 @@ final class LocalDaemon {
             Path javaHome, Path root, Path dir, List<String> options, List<String> subcommand) {
         List<String> command = new ArrayList<>();
         command.add(javaHome.resolve("bin/java").toString());
-        // As the launcher does
+        // The same options as the launcher uses.
         command.addAll(List.of("@" + root().resolve("src/main/package/daemon.options"), "-Densembled.home=" + root));
         command.addAll(options);
         command.addAll(List.of(
                 "-jar", root.resolve("target/quarkus-app/quarkus-run.jar").toString()));
         command.addAll(subcommand);
         ProcessBuilder daemon = new ProcessBuilder(command);
-        // The commands of the person who runs the tests must not find it
+        // Hide this daemon from the developer's own CLI commands.
         daemon.environment().put("XDG_STATE_HOME", dir.resolve("state").toString());
         return daemon;
     }
@@ -162,7 +162,7 @@ final class LocalDaemon {
         Polling.within(TIMEOUT).pollInterval(Duration.ofMillis(100)).alias(what).until(condition::holds);
     }
 
-    /** Waits until each of these ensembles is settled, and its endpoints are published, which is a moment later. */
+    /** Waits until these ensembles are settled and their endpoints, which follow a moment later, are published. */
     void awaitWell(String... ensembles) throws Exception {
         for (String ensemble : ensembles) {
             String name = ensemble.substring(ensemble.indexOf('/') + 1);
@@ -218,12 +218,12 @@ final class LocalDaemon {
         return HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString()).statusCode();
     }
 
-    /** The lines of a scrape. */
+    /** Scrapes the metrics, and returns the lines. */
     List<String> metrics() throws Exception {
         return get(web().resolve("/metrics").toString()).body().lines().toList();
     }
 
-    /** The address of the page. */
+    /** The URL of the web UI. */
     URI web() throws IOException {
         return URI.create(endpoints().path("web").asText());
     }
@@ -251,7 +251,7 @@ final class LocalDaemon {
         return HTTP.send(request, HttpResponse.BodyHandlers.ofString());
     }
 
-    /** Changes a file of the repository with git, as a person would. */
+    /** Changes a file and pushes it with git, as a user would. */
     void push(String file, UnaryOperator<String> change) throws Exception {
         push(edit(file, change));
     }
@@ -289,7 +289,7 @@ final class LocalDaemon {
         }
     }
 
-    /** The process that was started: the daemon, or the command that runs it. */
+    /** The started process: the daemon, or its wrapper. */
     ProcessHandle process() {
         return process.toHandle();
     }
@@ -298,9 +298,9 @@ final class LocalDaemon {
         process.destroyForcibly().waitFor();
     }
 
-    /** Sends the signal of Ctrl-C. */
+    /** Sends SIGINT, like Ctrl-C. */
     void interrupt() throws Exception {
-        // A process that a shell runs in the background ignores an interrupt, and so do its children.
+        // A shell's background processes ignore SIGINT, and so do their children.
         String signal = ignoresInterrupts() ? "-TERM" : "-INT";
         Process kill = new ProcessBuilder("kill", signal, Long.toString(process.pid())).start();
         kill.waitFor();
@@ -318,7 +318,7 @@ final class LocalDaemon {
                         .anyMatch(mask -> (Long.parseUnsignedLong(mask, 16) & 1 << (SIGINT - 1)) != 0);
     }
 
-    /** Kills all processes, whatever the result of the test was. */
+    /** Kills the daemon and all servers. */
     void killEverything() throws IOException, InterruptedException {
         kill();
         List<Long> pids = new ArrayList<>();

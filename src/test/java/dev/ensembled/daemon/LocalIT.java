@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * {@code ensembled local} as a person uses it: the packaged daemon, real servers, and pushes by git. All methods share one
- * daemon, and leave its ensembles settled. This is the one path with real servers that a plain {@code mvn verify} takes.
+ * Tests {@code ensembled local} end to end, with the packaged daemon, real servers and git pushes. All tests share one
+ * daemon, and leave its ensembles settled. This is the only test with real servers in a plain {@code mvn verify}.
  */
 @Tag("smoke")
 class LocalIT {
@@ -76,7 +76,7 @@ class LocalIT {
         daemon.push(clone);
         Map<Integer, Long> order = restarts(before);
 
-        // Then the plan has named the change and the restarts
+        // Then the plan lists the change and the restarts
         assertThat(plan.exitCode()).isEqualTo(2);
         JsonNode production = plan.ensemble("production");
         assertThat(production.path("action").asText()).isEqualTo("UPDATE");
@@ -94,7 +94,7 @@ class LocalIT {
         assertThat(Clients.read(daemon.connectString("production"), "/kept")).isEqualTo("acknowledged");
         // And the other ensemble was not restarted
         assertThat(daemon.members("dev")).hasSize(1);
-        // And the log has the story of the rollout: the restarts in their order, and its end
+        // And the log shows the restarts in order, and the end of the rollout
         LocalDaemon.eventually(
                 "the log says that the rollout is done",
                 () -> logged("rollout done").size() == 2);
@@ -104,7 +104,7 @@ class LocalIT {
                 .containsExactlyElementsOf(
                         order.keySet().stream().map(String::valueOf).toList());
         assertThat(logged("member back")).hasSize(3);
-        // And the receiver got when it began and ended, of this ensemble only
+        // And the receiver was notified of the start and end, for this ensemble only
         LocalDaemon.eventually(
                 "both rollouts are notified", () -> notified.received().size() == 4);
         assertThat(notified.received())
@@ -116,9 +116,9 @@ class LocalIT {
                         "production rollout.began",
                         "production rollout.done");
         assertThat(notified.received().get(3).path("restarts").asInt()).isEqualTo(3);
-        // And the metrics show the rollout, and the servers as they are
+        // And the metrics show the rollout and the servers' current state
         metricsShowTheRollout();
-        // And its trace has the steps of the rollout history, and the times of the gates
+        // And the trace has the rollout's steps and the time spent at each gate
         traceShowsTheRollout();
         // And later plans know how long a restart takes
         Path later = daemon.edit(FILE, text -> text.replace("maxClientCnxns: 71", "maxClientCnxns: 72"));
@@ -170,7 +170,7 @@ class LocalIT {
         daemon.members("production").forEach((id, member) -> assertThat(metrics)
                 .contains("ensembled_member_role" + production + ",member=\"" + id + "\",role=\"" + member.role()
                         + "\"} 1.0"));
-        // And the documentation has their names, and no others than these, which nothing here causes
+        // And the documented metrics match, except for these, which this test does not trigger
         Set<String> exported = names(metrics.stream().filter(line -> line.startsWith("# TYPE ")));
         Set<String> documented = names(Files.readAllLines(Path.of("../docs/metrics.md")).stream());
         assertThat(documented)
@@ -193,7 +193,7 @@ class LocalIT {
         }
     }
 
-    /** The metrics that a text names, without the suffixes of histograms and summaries. */
+    /** Returns the metric names in these lines, without histogram and summary suffixes. */
     private static Set<String> names(Stream<String> lines) {
         return lines.flatMap(line ->
                         Pattern.compile("\\bensembled_[a-z_]+").matcher(line).results())
@@ -215,7 +215,7 @@ class LocalIT {
                 .orElseThrow();
     }
 
-    /** The lines of the log about the ensemble in production with this message. */
+    /** Returns the log lines with this message for the production ensemble. */
     private List<String> logged(String message) throws IOException {
         return log().stream()
                 .filter(line -> line.contains(" " + message + " ensemble=zookeeper/production "))
@@ -224,7 +224,7 @@ class LocalIT {
 
     /** The ensembles had settled before any test began. */
     @Test
-    void theStartIsShownWithoutFailuresThatAreNone() throws Exception {
+    void startupReportsNoSpuriousErrors() throws Exception {
         String production = "zookeeper/production: ";
         String connect = production + "connect string: " + daemon.connectString("production");
         List<String> shown = Files.readAllLines(dir.resolve("output.log"));
@@ -236,7 +236,7 @@ class LocalIT {
     }
 
     @Test
-    void reportHasWhatTheDaemonAndTheServersAnswer(@TempDir Path other) throws Exception {
+    void reportContainsDaemonAndServerDiagnostics(@TempDir Path other) throws Exception {
         Path archive = other.resolve("report.zip");
 
         CommandRun run = CommandRun.of("report", "production", "--dir", dir, "--file", archive);
@@ -252,7 +252,7 @@ class LocalIT {
 
     @Test
     void nothingIsLoggedWhileNothingChanges() throws Exception {
-        // Given a log that has said everything about the time before
+        // Given a log that is up to date
         int fetched = fetches();
         LocalDaemon.eventually("the source was fetched", () -> fetches() > fetched + 1);
         List<String> settled = log();
@@ -269,7 +269,7 @@ class LocalIT {
     }
 
     @Test
-    void planOfInvalidOrRefusedFilesHasAnExitCodeOfItsOwn() throws Exception {
+    void planOfInvalidOrRejectedFilesHasDistinctExitCodes() throws Exception {
         Plan invalid = plan(daemon.edit(FILE, text -> text.replaceFirst("voters: 3", "voters: 4")));
         Plan refused = plan(daemon.edit(FILE, text -> text.replaceFirst("version: \\S+", "version: 3.8.6")));
 
@@ -299,7 +299,7 @@ class LocalIT {
         assertThat(daemon.post("/api/fetch", "x".repeat(20_000))).isEqualTo(413);
     }
 
-    /** What the command printed, and its exit code. */
+    /** The command's exit code and output. */
     private record Plan(int exitCode, JsonNode document) {
         JsonNode ensemble(String name) {
             for (JsonNode ensemble : document.path("ensembles")) {
@@ -358,12 +358,12 @@ class LocalIT {
     }
 
     @Test
-    void secondDaemonForTheDirectoryIsRefused() throws Exception {
+    void secondDaemonForTheDirectoryIsRejected() throws Exception {
         assertThat(LocalDaemon.runToEnd(dir)).isEqualTo(2);
     }
 
     @Test
-    void invalidGitSettingsEndTheDaemonWithAnExitCode(@TempDir Path other) throws Exception {
+    void invalidGitSettingsMakeTheDaemonExit(@TempDir Path other) throws Exception {
         assertThat(LocalDaemon.runToEnd(other, "-Densembled.git.branch=no such"))
                 .isEqualTo(2);
 
@@ -380,7 +380,7 @@ class LocalIT {
                 .orElseThrow();
     }
 
-    /** Follows a roll until each server has another process: by server, in the order of their restarts. */
+    /** Waits until each server has a new process, and returns the new pids in restart order. */
     private Map<Integer, Long> restarts(Map<Integer, LocalDaemon.Member> before) throws Exception {
         Map<Integer, Long> order = new LinkedHashMap<>();
         LocalDaemon.eventually("each server was restarted", () -> {

@@ -17,12 +17,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The archives of a release, unpacked where there is neither a source tree nor Maven. */
+/** Runs the release archives without a source tree or Maven. */
 @Tag("integration")
 class LocalPackageIT {
     private static final Path ROOT = Path.of(System.getProperty("ensembled.root"));
 
-    /** The only programs on the path, beside the launcher. */
+    /** The only programs on the path, apart from the launcher. */
     private static final List<String> TOOLS = List.of("readlink", "dirname", "sed", "locale", "stty", "cut");
 
     @TempDir
@@ -106,7 +106,10 @@ class LocalPackageIT {
         return builder;
     }
 
-    /** All files below a directory in their order, the first of which is the only one in it, with their times. */
+    /**
+     * Returns all paths below a directory, sorted, with their modification times. The first is the only top-level
+     * entry.
+     */
     private static Map<Path, FileTime> files(Path directory) throws IOException {
         Map<Path, FileTime> files = new TreeMap<>();
         try (Stream<Path> paths = Files.walk(directory)) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The processes of {@code ensembled local}: killed, interrupted, started again, and more or fewer of them. */
+/** Tests the processes of {@code ensembled local} as they are killed, interrupted, restarted and scaled. */
 @Tag("long")
 @Tag("integration")
 class LocalProcessesIT {
@@ -50,7 +50,7 @@ class LocalProcessesIT {
         daemon.awaitWell("zookeeper/production");
         Map<Integer, LocalDaemon.Member> running = daemon.members("production");
 
-        // A killed daemon leaves servers that the next one takes over unchanged
+        // A killed daemon leaves its servers running, and the next daemon takes them over
         daemon.kill();
         running.values()
                 .forEach(member -> assertThat(ProcessHandle.of(member.pid())).isPresent());
@@ -61,7 +61,7 @@ class LocalProcessesIT {
                 .containsExactlyElementsOf(
                         running.values().stream().map(LocalDaemon.Member::pid).toList());
 
-        // An interrupt ends every process, and the next start finds the data
+        // An interrupt stops every process, and the data survives
         daemon.interrupt();
         LocalDaemon.eventually("every server has ended", () -> running.values().stream()
                 .allMatch(member -> ProcessHandle.of(member.pid()).isEmpty()));
@@ -71,7 +71,7 @@ class LocalProcessesIT {
     }
 
     @Test
-    void portForWebhooksThatIsInUseEndsTheDaemonBeforeItActs() throws Exception {
+    void webhookPortConflictStopsTheDaemonBeforeItActs() throws Exception {
         try (ServerSocket taken = new ServerSocket(0)) {
             int port = taken.getLocalPort();
 
@@ -105,7 +105,7 @@ class LocalProcessesIT {
         assertThat(Clients.configuration(five.get(1).clientAddress())).contains("server.5=");
         assertThat(Clients.read(five.get(5).clientAddress(), "/kept")).isEqualTo("acknowledged");
 
-        // When three are pushed, then the others were never restarted
+        // When scaled back to three, then the remaining servers were never restarted
         daemon.push(FILE, text -> text.replaceFirst("voters: 5", "voters: 3"));
         LocalDaemon.eventually(
                 "three servers are left", () -> daemon.members("production").size() == 3);

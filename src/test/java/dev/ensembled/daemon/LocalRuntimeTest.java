@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What ends the servers of an ensemble, with a real server. */
+/** Tests what stops an ensemble's servers, using a real server. */
 @Tag("integration")
 class LocalRuntimeTest {
     private static final EnsembleId ID = new EnsembleId("streaming", "kafka");
@@ -46,7 +46,7 @@ class LocalRuntimeTest {
     }
 
     @Test
-    void onlyARemovalEndsServersAlsoAfterAKilledDaemon() throws Exception {
+    void onlyRemovalStopsServersEvenAfterADaemonCrash() throws Exception {
         ProcessHandle server = ProcessHandle.of(form()).orElseThrow();
 
         Files.delete(dir.resolve("store/streaming.kafka.json"));
@@ -57,7 +57,7 @@ class LocalRuntimeTest {
         runtime.store().remove(ID, SOURCE);
         ((LocalPlatform) runtime.platform()).close();
         runtime = new LocalRuntime(dir, Clock.systemUTC());
-        // A daemon that finds its configuration invalid gets no further, and must change nothing
+        // A daemon with an invalid configuration stops at this point, and must change nothing.
         assertThat(server.isAlive()).isTrue();
         runtime.watch(id -> {});
 

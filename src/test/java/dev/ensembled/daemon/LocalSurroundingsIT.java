@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What happens around {@code ensembled local} while it runs one server: to its terminal, its Java and its connections. */
+/** Tests how a one-server {@code ensembled local} copes with changes to its terminal, its Java and its connections. */
 @Tag("integration")
 class LocalSurroundingsIT {
     private static final Path JAVA_HOME = Path.of(System.getProperty("java.home"));
@@ -62,7 +62,7 @@ class LocalSurroundingsIT {
     }
 
     @Test
-    void sighupFetchesAndEndsTheDaemonOnlyIfItsTerminalIsClosed() throws Exception {
+    void sighupFetchesAndStopsTheDaemonOnlyIfItsTerminalIsClosed() throws Exception {
         assumeThat(System.getProperty("os.name"))
                 .as("the terminal is made by the command script of util-linux")
                 .isEqualTo("Linux");
@@ -75,7 +75,7 @@ class LocalSurroundingsIT {
         started.add(java);
         LocalDaemon.eventually("the first commit", () -> !daemon.members("dev").isEmpty());
 
-        // When a person sends the signal, then the daemon fetches, and outlives its wait for the terminal to close
+        // When the user sends SIGHUP, then the daemon fetches and keeps running
         daemon.push("dev.yaml", text -> text.replace("name: dev", "name: other") + "---\n" + text);
         signal("HUP", java.pid());
         Thread.sleep(6_000);
@@ -101,7 +101,7 @@ class LocalSurroundingsIT {
         daemon = LocalDaemon.start(dir, command);
         daemon.awaitWell("zookeeper/dev");
 
-        // When the upgrade has removed the programs of the former version
+        // When the upgrade has removed the old version's binaries
         Files.delete(installed.resolve("bin/java"));
         Files.delete(installed.resolve("lib/jspawnhelper"));
         long pid = daemon.members("dev").get(1).pid();
@@ -113,7 +113,7 @@ class LocalSurroundingsIT {
         });
     }
 
-    /** Java finds its home by the real paths of these files; links will do for all others. */
+    /** Copies the files whose real paths Java uses to find its home, and links the rest. */
     private static void install(Path home) throws IOException {
         Set<String> copied = Set.of("java", "libjli.so", "libjvm.so", "libjli.dylib", "libjvm.dylib");
         try (Stream<Path> files = Files.walk(JAVA_HOME)) {
@@ -132,11 +132,11 @@ class LocalSurroundingsIT {
 
     @Tag("long")
     @Test
-    void planMayTakeLongerThanAConnectionMayBeIdle() throws Exception {
+    void planMayTakeLongerThanTheIdleTimeout() throws Exception {
         daemon = LocalDaemon.start(dir, "-Dquarkus.http.idle-timeout=1s");
         LocalDaemon.eventually("the server leads", () -> daemon.members("dev").values().stream()
                 .anyMatch(one -> one.role().equals("leader")));
-        // Given a server for whose answer the plan waits for 2 s
+        // Given a hung server, for which the plan waits 2 s
         signal("STOP", daemon.members("dev").get(1).pid());
         Map<String, String> file = Map.of("path", "dev.yaml", "text", SPEC.replace("128Mi", "256Mi"));
         String body = new ObjectMapper().writeValueAsString(Map.of("files", List.of(file), "complete", true));
@@ -148,7 +148,7 @@ class LocalSurroundingsIT {
                     + "\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
             client.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
 
-            // Then the plan arrives, and the connection, which is idle again, is closed after it
+            // Then the plan arrives, and the connection is closed once it is idle again
             assertThat(new String(client.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                     .startsWith("HTTP/1.1 200")
                     .contains("256Mi");

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the packaged daemon tells a receiver about real servers. Takes long, since a member must be down for 30 seconds. */
+/** Tests the packaged daemon's notifications about real servers. Slow, because a member must be down for 30 seconds. */
 @Tag("long")
 class NotificationsIT {
     private static final String FILE = "ensembles/production/zookeeper.yaml";
@@ -57,7 +57,7 @@ class NotificationsIT {
                 .contains("Change rejected")
                 .containsPattern("Closed gate: <code>(unknown-member|member-hung)</code>");
 
-        // When both end while no daemon runs, then the next one sends the all-clears
+        // When both are resolved while no daemon runs, then the next daemon sends the all-clears
         daemon.kill();
         signal("CONT", follower);
         daemon.push(FILE, text -> text.replace("version: 3.8.6", "version: 3.9.5"));

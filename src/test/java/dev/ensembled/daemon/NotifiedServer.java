@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A receiver of notifications, and the files by which the daemon knows it. */
+/** A notification receiver, and the files that configure the daemon to use it. */
 final class NotifiedServer implements AutoCloseable {
     private final List<JsonNode> received = new CopyOnWriteArrayList<>();
     private final HttpServer server;

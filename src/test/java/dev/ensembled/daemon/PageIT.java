@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The pages in Debian's Chromium, while the packaged daemon rolls out a push to real servers. */
+/** Tests the web UI in Debian's Chromium, while the packaged daemon rolls out a push to real servers. */
 @Tag("integration")
 class PageIT {
     private static final String FILE = "ensembles/production/zookeeper.yaml";
@@ -60,7 +60,7 @@ class PageIT {
     @Test
     void rolloutIsShownWhileItHappens() throws Exception {
         start();
-        // Given a person who logs in and pauses the rollout of an ensemble
+        // Given a user who logs in and pauses an ensemble's rollout
         Page ensemble = open(ENSEMBLE);
         ensemble.locator("text=Log in").click();
         login(ensemble);
@@ -68,7 +68,7 @@ class PageIT {
         ensemble.locator("#reason").fill("<b>audit</b>");
         ensemble.locator(".menu button").click();
         ensemble.locator(".outcome:has-text('paused: zookeeper/production')").waitFor();
-        // And closes a part of this page, and types into another one
+        // And collapses a section of this page, and types into a second page
         ensemble.evaluate("window.loadedOnce = true");
         ensemble.locator("details.commit summary").first().click();
         Page overview = open("");
@@ -97,7 +97,7 @@ class PageIT {
         assertThat(ensemble.locator(".step.done").count()).isEqualTo(4);
         assertThat(ensemble.locator(".step.next, .step.now, .tag.old").count()).isZero();
         assertThat(ensemble.locator("table .dot.leader").count()).isEqualTo(1);
-        // And none of the pages was loaded again, and what the person did is as it was
+        // And no page was reloaded, and the user's input is preserved
         assertThat(List.of(overview, ensemble)).allSatisfy(page -> assertThat(page.evaluate("window.loadedOnce"))
                 .isEqualTo(true));
         assertThat(overview.locator("#q").inputValue()).isEqualTo("pro");
@@ -106,17 +106,17 @@ class PageIT {
                 .isNull();
         violatesNothing(overview, open("sources"));
 
-        // And it says so when the daemon is gone
+        // And the page reports when the daemon is gone
         daemon.kill();
         overview.locator("#live.lost").waitFor();
     }
 
     @Test
     @Tag("long")
-    void requestsAreForWhatThePersonSees() throws Exception {
+    void requestsApplyToWhatTheUserSees() throws Exception {
         start();
         filterWorksWithoutScripts();
-        // Given a person who logs in with the token of the command line
+        // Given a user who logs in with the CLI's token
         Page page = open(ENSEMBLE);
         assertThat(page.locator(".request").count()).isZero();
         page.locator("text=Log in").click();
@@ -138,7 +138,7 @@ class PageIT {
         page.locator(".menu button").click();
         page.locator(".outcome:has-text('paused: zookeeper/production')").waitFor();
 
-        // Then the page says so when that period is over, and no other server is restarted
+        // Then the page shows the pause once the settle period is over, and no other server is restarted
         page.locator(".gatebox h2 code:text-is('paused')").waitFor();
         assertThat(page.locator("dd:has-text('<b>audit</b>')").count()).isPositive();
         assertThat(page.locator(".step.done:has-text('restart member')").count())
@@ -150,14 +150,14 @@ class PageIT {
         page.locator(".gatebox button.primary").click();
         page.locator(".title .badge.settled").waitFor();
         assertThat(page.locator(".tag.old").count()).isZero();
-        approvalIsForWhatThePersonSaw();
+        approvalAppliesToWhatTheUserSaw();
 
         page.locator("text=Log out").click();
         page.navigate(daemon.web().resolve("/" + ENSEMBLE).toString());
         assertThat(page.locator(".request").count()).isZero();
     }
-    /** In a browser without scripts, whose page is not updated. */
-    private void approvalIsForWhatThePersonSaw() throws Exception {
+    /** Uses a browser without JavaScript, whose page goes stale. */
+    private void approvalAppliesToWhatTheUserSaw() throws Exception {
         Page live = open(ENSEMBLE);
         Page still = newPage(new Browser.NewContextOptions().setJavaScriptEnabled(false));
         still.navigate(daemon.web().resolve("/" + ENSEMBLE).toString());
@@ -205,7 +205,7 @@ class PageIT {
                         .setArgs(List.of("--no-sandbox", "--disable-gpu")));
     }
 
-    /** A page that waits for a rollout as long as the rest of the test does. */
+    /** Opens a page with the same timeout as the rest of the test. */
     private Page newPage(Browser.NewContextOptions options) {
         Page page = browser.newContext(options).newPage();
         page.setDefaultTimeout((double) LocalDaemon.TIMEOUT.toMillis());
@@ -240,7 +240,7 @@ class PageIT {
         return Ensembled.commandLine().execute(arguments);
     }
 
-    /** Returns each assignment of roles in which the page and the servers agreed; takes screenshots meanwhile. */
+    /** Returns each role assignment on which the page and the servers agreed, and takes screenshots along the way. */
     private Set<Map<Integer, String>> rolesUntilDone(Page ensemble, Page overview) throws Exception {
         Set<Map<Integer, String>> agreed = new LinkedHashSet<>();
         List<Boolean> taken = new ArrayList<>();

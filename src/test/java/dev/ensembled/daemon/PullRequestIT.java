@@ -20,7 +20,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Pull requests on a real forge (Gitea), and the packaged daemon with real servers that follows the repository. */
+/** Tests pull requests on a real Gitea, with the packaged daemon and real servers following the repository. */
 @EnabledIfEnvironmentVariable(named = Forge.SCRIPT, matches = ".+")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PullRequestIT {
@@ -98,17 +98,17 @@ class PullRequestIT {
                 .contains("| `config.maxClientCnxns` | `60` | `71` |")
                 .containsPattern("(?s)restart member \\d .*restart member \\d .*restart member \\d [^|]*\\| leader");
 
-        // When its head moves to a spec that is invalid, the same comment and the status of the new head name the line
+        // When an invalid spec is pushed, then the same comment and the new head's status name the line
         String invalid = repository.push("connections", Map.of(FILE, spec.replace("voters: 3", "voters: 4")));
         awaitStatus(invalid, PLAN, "failure", FILE + ":9");
         assertThat(onlyComment(number).getKey()).isEqualTo(comment.getKey());
         assertThat(onlyComment(number).getValue()).contains("voters").doesNotContain("maxClientCnxns");
 
-        // When it moves to a change that is refused, too
+        // When a rejected change is pushed, then the status fails too
         String refused = repository.push("connections", Map.of(FILE, spec.replace("version: 3.9.5", "version: 3.8.6")));
         awaitStatus(refused, PLAN, "failure", "refused: zookeeper/production: ");
 
-        // When it moves back and is merged, the servers are restarted, and the commit on main has the result
+        // When it is fixed and merged, then the servers restart, and the commit on main shows the result
         String good = repository.push("connections", Map.of(FILE, connections(72)));
         awaitStatus(good, PLAN, "success", "3 restarts");
         String merged = repository.merge(number);
@@ -123,7 +123,7 @@ class PullRequestIT {
 
     @Test
     @Order(2)
-    void commentsOfOthersStayAndOtherFilesNeedNoPlan() throws Exception {
+    void commentsByOthersAreKeptAndUnrelatedFilesNeedNoPlan() throws Exception {
         repository.checkoutMain();
         String head = repository.push("more-connections", Map.of(FILE, connections(71)));
         int number = repository.open("more-connections");
@@ -137,7 +137,7 @@ class PullRequestIT {
         awaitStatus(other, PLAN, "success", "No ensemble changes");
         assertThat(repository.comments(unrelated)).isEmpty();
 
-        // A change of the branch makes a new plan, of what the pull request alone changes
+        // A push to main triggers a new plan, which shows only the pull request's changes
         repository.checkoutMain();
         repository.push("main", Map.of(FILE, connections(72).replace("settle: 5s", "settle: 4s")));
         LocalDaemon.eventually(
@@ -160,19 +160,19 @@ class PullRequestIT {
     @Test
     @Tag("long")
     @Order(4)
-    void rollGoesOnWhileTheForgeIsAway() throws Exception {
-        // Given a change on main whose roll has begun
+    void rolloutContinuesWhileTheGitProviderIsDown() throws Exception {
+        // Given a change on main whose rollout has started
         Map<Integer, LocalDaemon.Member> before = daemon.members("production");
         repository.checkoutMain();
         String commit = repository.push("main", Map.of(FILE, connections(73)));
         LocalDaemon.eventually("the roll has begun", () -> restarted(before) > 0);
 
-        // When the forge is stopped, the roll ends
+        // When Gitea is stopped, then the rollout still completes
         forge.stop();
         LocalDaemon.eventually("all servers are restarted", () -> restarted(before) == 3);
         daemon.awaitWell("zookeeper/production");
 
-        // When it is back, the commit has its result
+        // When Gitea is back, then the commit gets its status
         forge.restart();
         awaitStatus(commit, ROLLOUT, "success", "zookeeper/production: all members healthy");
     }

@@ -18,7 +18,7 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The whole daemon with a token in an unexpected part of the repository's URL. */
+/** Tests the whole daemon with a token in an unexpected part of the repository URL. */
 @QuarkusTest
 @TestProfile(RefusedUrlQuarkusTest.Profile.class)
 @Tag("integration")
@@ -30,7 +30,7 @@ class RefusedUrlQuarkusTest {
     @ConfigProperty(name = "quarkus.http.test-port")
     int port;
 
-    /** Writes the log to a file with the settings of the product. */
+    /** Logs to a file, using the production log settings. */
     public static class Profile implements QuarkusTestProfile {
         @Override
         public Map<String, String> getConfigOverrides() {
@@ -47,7 +47,7 @@ class RefusedUrlQuarkusTest {
     }
 
     @Test
-    void refusedUrlIsExplainedWithoutBeingShown() throws Exception {
+    void rejectedUrlIsExplainedWithoutBeingShown() throws Exception {
         assertThat(get("/q/health/ready"))
                 .contains("the Git URL (ENSEMBLED_GIT_URI, or uri of a source)")
                 .contains("the file \\\"password\\\"");

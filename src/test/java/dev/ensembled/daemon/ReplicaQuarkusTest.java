@@ -45,7 +45,10 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A replica over HTTP: it follows, then it leads, and then its platform gets into trouble. Its Git repository does not exist. */
+/**
+ * Observes a replica over HTTP as it stands by, becomes active, and then hits platform failures. Its Git repository
+ * does not exist.
+ */
 @QuarkusTest
 @TestProfile(ReplicaQuarkusTest.Profile.class)
 @Tag("integration")
@@ -97,10 +100,10 @@ class ReplicaQuarkusTest {
     }
 
     @Test
-    void replicaFollowsThenLeadsAndIsWedgedOnlyByAWorkerThatHangs() throws Exception {
-        // Given a replica that follows
+    void standbyTakesOverAndOnlyAHungWorkerFailsLiveness() throws Exception {
+        // Given a standby replica
         eventually(() -> get("/ensembles/test/kafka").contains("This replica follows."));
-        awaitSignsOfLife();
+        awaitHeartbeats();
 
         // Then it is alive and ready, shows the ensembles, and has written nothing
         eventually(this::isLive);
@@ -114,11 +117,11 @@ class ReplicaQuarkusTest {
         assertThat(get("/metrics")).contains("ensembled_leader 0.0").doesNotContain("ensembled_ensemble_condition");
         assertThat(STORE.statuses).hasValue(0);
 
-        // And it passes hints on, for a source that exists
+        // And it forwards hints for existing sources
         assertThat(post("/api/fetch")).isEqualTo(202);
         assertThat(ELECTION.passed).containsExactly(new Hint(Hint.Kind.FETCH, "default"));
 
-        // When it leads and cannot read what the other one wrote, then it says so
+        // When it is elected but cannot read its predecessor's writes, then it reports that
         STORE.refuses = true;
         ELECTION.win();
         eventually(() -> get("/q/health/ready").contains("cannot take over yet: the right to list is missing"));
@@ -126,7 +129,7 @@ class ReplicaQuarkusTest {
         assertThat(get("/metrics")).contains("ensembled_leader 0.0");
         assertThat(STORE.statuses).hasValue(0);
 
-        // When it can, then it acts, and reads Git itself
+        // When it can read them, then it acts and fetches from Git itself
         STORE.refuses = false;
         eventually(() -> STORE.statuses.get() > 0);
         assertThat(get("/q/health/ready")).contains("\"role\": \"leader\"");
@@ -135,26 +138,26 @@ class ReplicaQuarkusTest {
         assertThat(post("/api/fetch")).isEqualTo(202);
         assertThat(ELECTION.passed).hasSize(1);
 
-        // When a certificate has expired, then the pages and wellness show the finding, and the daemon is alive and
-        // ready
+        // When a certificate has expired, then the web UI and /q/health/well show the finding, and the daemon stays
+        // live and ready
         TROUBLE.expired = true;
         eventually(() -> get("/q/health/well").contains("\"CertificateExpiring\": "));
         assertThat(List.of(get("/"), get("/ensembles/test/kafka")))
                 .allSatisfy(page -> assertThat(page).contains("<code>CertificateExpiring</code>", "Secret/quorum-tls"));
         assertThat(get("/")).contains(">1 at risk</a>");
         assertThat(get("/?q=at+risk")).contains("data-key=\"test/kafka\"");
-        awaitSignsOfLife();
+        awaitHeartbeats();
         eventually(this::isLive);
         assertThat(get("/q/health/ready")).contains("\"status\": \"UP\"").doesNotContain("DOWN");
 
         // When an ensemble cannot be observed, then that is reported, and the daemon is alive and ready
         TROUBLE.fails = true;
         eventually(() -> get("/q/health/well").contains("CycleFailed: the platform is in trouble"));
-        awaitSignsOfLife();
+        awaitHeartbeats();
         eventually(this::isLive);
         assertThat(get("/q/health/ready")).contains("\"status\": \"UP\"");
 
-        // When an observation never ends, then the daemon is not alive until the worker continues
+        // When an observation hangs, then the daemon is not live until the worker continues
         TROUBLE.hangs = true;
         eventually(() -> get("/q/health/live").contains("ensemble-worker"));
         TROUBLE.hangs = false;
@@ -162,8 +165,8 @@ class ReplicaQuarkusTest {
         eventually(this::isLive);
     }
 
-    /** Waits until every loop has shown that it goes on. */
-    private void awaitSignsOfLife() throws Exception {
+    /** Waits until every loop has sent a heartbeat. */
+    private void awaitHeartbeats() throws Exception {
         Instant next = Instant.now().plusSeconds(1);
         eventually(() -> driver.wedged(Duration.between(next, Instant.now())).isEmpty()
                 && sources.wedged(next).isEmpty());
@@ -248,7 +251,7 @@ class ReplicaQuarkusTest {
         }
     }
 
-    /** An election that another replica has won, until this one wins. */
+    /** An election that a different replica holds until {@code win} is called. */
     private static final class Election implements Leadership {
         final List<Hint> passed = new CopyOnWriteArrayList<>();
         private volatile Listener listener;

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The whole daemon with a token, and a Git server that receives it and sends it back in every way: neither the log, nor
- * the page, nor health ever shows it.
+ * Runs the whole daemon against a Git server that echoes the token in every way it can. The token must never appear in
+ * the log, the web UI or the health checks.
  */
 @QuarkusTest
 @TestProfile(SecretsStayInsideQuarkusTest.Profile.class)
@@ -45,7 +45,7 @@ class SecretsStayInsideQuarkusTest {
     @ConfigProperty(name = "quarkus.http.test-port")
     int port;
 
-    /** A real Git server over TLS, a mounted Secret, and the log in a file with the settings of the product. */
+    /** A real Git server over TLS, a mounted Secret, and a log file with the production log settings. */
     public static class Profile implements QuarkusTestProfile {
         @Override
         public Map<String, String> getConfigOverrides() {
@@ -127,8 +127,8 @@ class SecretsStayInsideQuarkusTest {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Waits until the page contains these words, or no longer does; no page shows the token meanwhile. */
-    private void await(String words, boolean there) throws Exception {
+    /** Waits until the page does or does not contain these words, and checks that no page shows the token. */
+    private void await(String words, boolean present) throws Exception {
         long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
         String page = "";
         while (System.nanoTime() < deadline) {
@@ -141,7 +141,7 @@ class SecretsStayInsideQuarkusTest {
             for (String shown : List.of(page, get("/api/ensembles"), get("/q/health"), get("/q/health/well"))) {
                 FORMS.forEach(form -> assertThat(shown).doesNotContain(form));
             }
-            if (page.contains(words) == there) {
+            if (page.contains(words) == present) {
                 return;
             }
             Thread.sleep(100);

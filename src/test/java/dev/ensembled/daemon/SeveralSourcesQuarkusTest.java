@@ -21,7 +21,7 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The whole daemon with a source in the environment and another one in a file. */
+/** Tests the whole daemon with one source from the environment and one from a file. */
 @QuarkusTest
 @TestProfile(LaptopProfile.class)
 @Tag("integration")

@@ -29,12 +29,12 @@ record StubRuntime(
         EnsembleStore store, Platform platform, Function<String, AcceptedCommits> histories, Leadership leadership)
         implements PlatformRuntime {
 
-    /** A runtime of the only replica. */
+    /** Creates a single-replica runtime. */
     StubRuntime(EnsembleStore store, Platform platform, Function<String, AcceptedCommits> histories) {
         this(store, platform, histories, new Alone());
     }
 
-    /** A runtime of the only replica, that keeps no history. */
+    /** Creates a single-replica runtime that keeps no history. */
     StubRuntime(EnsembleStore store, Platform platform) {
         this(store, platform, source -> AcceptedCommits.none());
     }
@@ -49,7 +49,7 @@ record StubRuntime(
         return List.of();
     }
 
-    /** No spec of these tests asks for a backup. */
+    /** No spec in these tests requests a backup. */
     @Override
     public EnsembleData data() {
         return null;

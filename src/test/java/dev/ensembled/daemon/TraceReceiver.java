@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
-/** A receiver of traces over OTLP. */
+/** An OTLP trace receiver. */
 final class TraceReceiver implements AutoCloseable {
     private final List<Received> received = new CopyOnWriteArrayList<>();
     private final HttpServer server;
@@ -38,7 +38,7 @@ final class TraceReceiver implements AutoCloseable {
         /** The value of an attribute as text; empty if there is none. */
         String value(String attribute) {
             return Stream.concat(span.getAttributesList().stream(), resource.stream())
-                    .filter(one -> one.getKey().equals(attribute))
+                    .filter(item -> item.getKey().equals(attribute))
                     .map(KeyValue::getValue)
                     .map(value -> value.hasIntValue() ? Long.toString(value.getIntValue()) : value.getStringValue())
                     .findFirst()
@@ -49,7 +49,7 @@ final class TraceReceiver implements AutoCloseable {
             return span.getEventsList().stream().map(Span.Event::getName).toList();
         }
 
-        /** Whether this is a child of the other span, and neither begins before it nor ends after it. */
+        /** Whether this span is a child of {@code parent} and lies within its time range. */
         boolean isWithin(Received parent) {
             return span.getParentSpanId().equals(parent.span.getSpanId())
                     && span.getStartTimeUnixNano() >= parent.span.getStartTimeUnixNano()
@@ -75,21 +75,21 @@ final class TraceReceiver implements AutoCloseable {
         exchange.close();
     }
 
-    /** The option by which a daemon sends its traces here. */
+    /** The JVM option that makes a daemon send its traces here. */
     String endpoint() {
         return "-Dotel.exporter.otlp.endpoint=http://127.0.0.1:"
                 + server.getAddress().getPort();
     }
 
-    /** The option by which it sends them soon. */
+    /** The JVM option that shortens the export delay. */
     String withoutDelay() {
         return "-Dotel.bsp.schedule.delay=100";
     }
 
-    /** The spans of a trace that have arrived and whose names match, in the order in which they began. */
+    /** Returns a trace's received spans with matching names, ordered by start time. */
     List<Received> spans(String trace, String names) {
         return received.stream()
-                .filter(one -> one.trace().equals(trace) && one.name().matches(names))
+                .filter(item -> item.trace().equals(trace) && item.name().matches(names))
                 .sorted(Comparator.comparing(Received::start))
                 .toList();
     }
