@@ -8,8 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Compares texts with committed and reviewed files. With {@code -Dgolden.update=true} it writes the files instead; a
- * person then reviews the difference with {@code git diff}.
+ * Compares text with committed golden files. With {@code -Dgolden.update=true} it rewrites the files instead; review
+ * the result with {@code git diff}.
  */
 public final class Golden {
     private static final String UPDATE = "golden.update";
@@ -19,7 +19,7 @@ public final class Golden {
     /**
      * Fails unless the file has this content.
      *
-     * @param path of the file, from the project's root
+     * @param path the file's path, relative to the project root
      */
     public static void verify(String path, String actual) {
         Path file = projectRoot().resolve(path);
@@ -37,7 +37,7 @@ public final class Golden {
         }
     }
 
-    /** The directory above the modules, whatever the working directory of the tests is. */
+    /** Returns the project root, regardless of the tests' working directory. */
     public static Path projectRoot() {
         Path directory = Path.of("").toAbsolutePath();
         while (directory != null && !Files.exists(directory.resolve("reconciler/pom.xml"))) {

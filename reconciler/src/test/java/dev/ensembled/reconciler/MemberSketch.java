@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The description of one member of a {@link Scene}. */
+/** Builds one member of a {@link Scene}. */
 public final class MemberSketch {
     private final int id;
     private Scene scene;
@@ -69,7 +69,7 @@ public final class MemberSketch {
         return this;
     }
 
-    /** Continues with another member. */
+    /** Continues with a different member. */
     public MemberSketch member(int other) {
         return scene.member(other);
     }
@@ -123,7 +123,7 @@ public final class MemberSketch {
         return this;
     }
 
-    /** Its start script refuses its disk, so that its container crashes again and again. */
+    /** The start script rejects the disk, so the container is in a crash loop. */
     public MemberSketch refusing(Disk what) {
         crashed(Problem.BACK_OFF, "CrashLoopBackOff");
         disk = what;
@@ -135,13 +135,13 @@ public final class MemberSketch {
         return this;
     }
 
-    /** Its server does not serve, and has moved this many bytes so far. */
+    /** The server does not serve yet, and has transferred this many bytes so far. */
     public MemberSketch moving(long bytes) {
         moved = Optional.of(bytes);
         return this;
     }
 
-    /** Its fullest volume is full to this part. */
+    /** Sets the usage of the fullest volume. */
     public MemberSketch fullTo(int percent) {
         return reporting(new DiskReport(percent, 0, List.of()));
     }
@@ -166,20 +166,20 @@ public final class MemberSketch {
         return this;
     }
 
-    /** Its process was started at this time, and has not been ready since. */
+    /** The process was started at this time, and has not been ready since. */
     public MemberSketch startedAt(Instant when) {
         justStarted = true;
         return notReady().readySince(when);
     }
 
-    /** It runs on this node, whose zone is not known if that is empty. */
-    public MemberSketch on(String name, String itsZone) {
+    /** Places the member on a node. An empty zone means that the zone is unknown. */
+    public MemberSketch on(String name, String zoneName) {
         node = Optional.of(name);
-        zone = Optional.of(itsZone).filter(known -> !known.isEmpty());
+        zone = Optional.of(zoneName).filter(known -> !known.isEmpty());
         return this;
     }
 
-    /** Its log has this line. */
+    /** The server's log contains this line. */
     public MemberSketch logging(String line) {
         diagnosis = Diagnosis.ofExit(line, new Diagnosis.Commands() {
             @Override
@@ -211,14 +211,14 @@ public final class MemberSketch {
         return this;
     }
 
-    /** As the leader, it sends data to this many more learners than report that they serve, and its data has this size. */
+    /** As the leader, the server is syncing this many learners that do not serve yet, and has data of this size. */
     public MemberSketch feeding(int learners, long bytes) {
         fetching = learners;
         load = Load.ofData(bytes);
         return this;
     }
 
-    /** Its process runs, and the server in it observations for a leader or synchronizes. */
+    /** The process is running, and the server is looking for a leader or syncing. */
     public MemberSketch looking() {
         return notServing("looking");
     }
@@ -229,14 +229,14 @@ public final class MemberSketch {
         return this;
     }
 
-    /** Its process runs, and does not listen yet. */
+    /** The process is running, but not listening yet. */
     public MemberSketch starting() {
         server = new Server.Down("nothing listens");
         ready = false;
         return this;
     }
 
-    /** Its process was never started. */
+    /** The process was never started. */
     public MemberSketch pending(Problem what, String why) {
         return gone(Phase.PENDING, what, why);
     }
@@ -245,12 +245,12 @@ public final class MemberSketch {
         return gone(Phase.CRASHED, what, why);
     }
 
-    /** Its process ended because of an error that no decision distinguishes. */
+    /** The process exited with an error that affects no decision. */
     public MemberSketch crashed() {
         return crashed(Problem.NONE, "Error");
     }
 
-    /** Its process has ended for that reason, and runs again. */
+    /** The process is running again after the crash that was described before. */
     public MemberSketch runningAgain() {
         phase = Phase.RUNNING;
         return this;
@@ -265,13 +265,13 @@ public final class MemberSketch {
         return this;
     }
 
-    /** A server that does not serve answers at its address, whatever its phase is. */
+    /** The server answers "not serving", regardless of the instance's phase. */
     public MemberSketch answeringNevertheless() {
         server = new Server.NotServing("looking");
         return this;
     }
 
-    /** It was asked to terminate, and still serves. */
+    /** The instance is terminating, but its server still serves. */
     public MemberSketch terminating() {
         phase = Phase.TERMINATING;
         return this;
@@ -287,7 +287,7 @@ public final class MemberSketch {
         return this;
     }
 
-    /** Since this time, its server has answered neither ensembled nor its probe, on a node that is alive. */
+    /** Since this time, the server has answered neither ensembled nor its probe, although its node is alive. */
     public MemberSketch unresponsiveSince(Instant when) {
         server = new Server.Unknown("no connection in time: a NetworkPolicy may drop it", Server.Failure.NO_CONNECTION);
         problem = Problem.UNRESPONSIVE;
@@ -300,7 +300,7 @@ public final class MemberSketch {
         return this;
     }
 
-    /** Its readiness probe has not failed yet. */
+    /** The readiness probe has not failed yet. */
     public MemberSketch stillReady() {
         ready = true;
         return this;
@@ -316,7 +316,7 @@ public final class MemberSketch {
         return this;
     }
 
-    /** It has an instance, unlike the other members of an ensemble that is not bootstrapped yet. */
+    /** The member has an instance, unlike the others in an ensemble that is not bootstrapped yet. */
     public MemberSketch existing() {
         exists = true;
         return this;
@@ -332,7 +332,7 @@ public final class MemberSketch {
         return this;
     }
 
-    /** Its pod was re-created with the start permit of another one. */
+    /** The pod was recreated with a start permit that was copied from a different pod. */
     public MemberSketch withCopiedPermit() {
         copiedPermit = true;
         return this;
@@ -343,7 +343,7 @@ public final class MemberSketch {
         return this;
     }
 
-    /** DNS does not resolve its name. */
+    /** DNS does not resolve the member's name. */
     public MemberSketch unresolved() {
         unresolvedName = Optional.of("kafka-" + (id - 1) + ".kafka-headless.streaming.svc");
         return this;
@@ -354,7 +354,7 @@ public final class MemberSketch {
         return this;
     }
 
-    /** Until this time the status reported it as unknown. */
+    /** The status reported the member as unknown until this time. */
     public MemberSketch inDoubtUntil(Instant when) {
         inDoubt = Optional.of(when);
         return this;
@@ -362,9 +362,9 @@ public final class MemberSketch {
 
     Optional<MemberStatus> reported() {
         Instant then = inDoubt.orElse(since);
-        // A member that has been ready until now has become unknown only now.
-        boolean silentOnlyNow = server instanceof Server.Unknown && ready && inDoubt.isEmpty();
-        return exists && !(server instanceof Serving) && !silentOnlyNow
+        // A member that is still ready has only just become unknown, so the previous status does not show it.
+        boolean justBecameUnknown = server instanceof Server.Unknown && ready && inDoubt.isEmpty();
+        return exists && !(server instanceof Serving) && !justBecameUnknown
                 ? Optional.of(MemberStatusSketch.of(id)
                         .instance("kafka-" + (id - 1))
                         .role(problem == Problem.UNRESPONSIVE ? MemberStatus.HUNG : server.describe())
@@ -375,9 +375,9 @@ public final class MemberSketch {
                 : Optional.empty();
     }
 
-    /** @param strangers the servers that follow the leader and are not members */
-    Member member(Membership committed, int followers, int watching, int strangers) {
-        Server said = server.serving()
+    /** @param nonMemberLearners the servers that follow the leader and are not members */
+    Member member(Membership committed, int followers, int watching, int nonMemberLearners) {
+        Server reportedServer = server.serving()
                 .<Server>map(serving -> {
                     boolean leads = serving.role() == Role.LEADER;
                     return new Serving(
@@ -386,7 +386,7 @@ public final class MemberSketch {
                             reportedMembership(committed),
                             leads ? followers : 0,
                             leads ? watching : 0,
-                            leads ? followers + watching + strangers + fetching : 0,
+                            leads ? followers + watching + nonMemberLearners + fetching : 0,
                             load,
                             servingSince,
                             version,
@@ -396,7 +396,7 @@ public final class MemberSketch {
         return new Member(
                 id,
                 exists ? Optional.of(instance()) : Optional.empty(),
-                said,
+                reportedServer,
                 reachable ? Optional.of(new HostPort("kafka-" + (id - 1), 2181)) : Optional.empty());
     }
 

@@ -3,7 +3,7 @@ package dev.ensembled.reconciler;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.MemberStatus;
 import java.time.Instant;
 
-/** The description of the status of one member; what is not described is unknown. */
+/** Builds the status of one member. Fields that are not set are unknown. */
 public final class MemberStatusSketch {
     private final int id;
     private String name;
@@ -23,9 +23,9 @@ public final class MemberStatusSketch {
         return new MemberStatusSketch(id);
     }
 
-    /** Its instance, by its name. */
-    public MemberStatusSketch instance(String called) {
-        name = called;
+    /** Sets the name of the member's instance. */
+    public MemberStatusSketch instance(String instanceName) {
+        name = instanceName;
         return this;
     }
 
@@ -54,7 +54,7 @@ public final class MemberStatusSketch {
         return this;
     }
 
-    /** How the server differs from the spec, and the UID of the instance in which this was seen first. */
+    /** Sets how the server differs from the spec, and the UID of the instance in which this was first seen. */
     public MemberStatusSketch drift(String difference, String uid) {
         drift = difference;
         driftOf = uid;

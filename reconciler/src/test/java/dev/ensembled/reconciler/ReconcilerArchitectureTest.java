@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which packages of the reconciler may depend on which, as the package-info of each one says. */
+/** Checks the dependencies between the library's packages, as each package-info states them. */
 class ReconcilerArchitectureTest {
     private static final String RECONCILER = "dev.ensembled.reconciler";
     private static final JavaClasses CLASSES = new ClassFileImporter()
@@ -40,7 +40,7 @@ class ReconcilerArchitectureTest {
                 Arguments.of("state", new String[] {"spec"}),
                 Arguments.of("accept", new String[] {"spec"}),
                 Arguments.of("observed", new String[] {"spec"}),
-                // Servers report a membership, and the spec asks for one, in the same type.
+                // The observed and the desired membership share one type.
                 Arguments.of("desired", new String[] {"spec", "observed"}),
                 Arguments.of("plan", new String[] {"spec", "desired", "observed"}),
                 Arguments.of("rollout", new String[] {"spec", "desired", "observed", "plan"}),
@@ -99,7 +99,7 @@ class ReconcilerArchitectureTest {
                                 "javax.crypto..",
                                 "com.fasterxml.jackson..",
                                 "org.yaml.snakeyaml..",
-                                // A computation on the calendar only.
+                                // Only used for calendar calculations.
                                 "com.cronutils..",
                                 "io.fabric8.kubernetes.api.model..",
                                 "io.fabric8.kubernetes.model..",
@@ -139,7 +139,10 @@ class ReconcilerArchitectureTest {
                 .check(CLASSES);
     }
 
-    /** Visitors and methods of the type handle each kind, so that the compiler reports every place when a kind is added. */
+    /**
+     * Each kind is handled by a visitor or a method of the type, so that the compiler flags every place that a new kind
+     * affects.
+     */
     @ParameterizedTest
     @ValueSource(classes = {Step.class, Decision.class, Outcome.class, Server.class})
     void kindsOfSealedTypesAreNotDistinguishedByInstanceof(Class<?> type) {

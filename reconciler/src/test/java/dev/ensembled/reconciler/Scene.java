@@ -40,8 +40,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * One observation of an ensemble, described by its differences from a default: an ensemble of one revision whose members
- * are all healthy, whose sanity test passed long ago, and which has settled. Member 1 leads unless stated otherwise.
+ * Builds one observation of an ensemble from its differences to a default. By default, the ensemble is settled: all
+ * members are healthy and on one revision, the sanity test passed long ago, and member 1 is the leader.
  */
 public final class Scene {
     public static final EnsembleId ID = new EnsembleId("streaming", "kafka");
@@ -52,7 +52,7 @@ public final class Scene {
     private static final String OLD = "old";
     private static final String REKEYED = "rekeyed";
 
-    /** The revision of servers that the former owner of an adopted ensemble started. */
+    /** The revision of the servers that an adopted ensemble's previous owner started. */
     public static final String FORMER = "former";
 
     private final int voters;
@@ -107,24 +107,26 @@ public final class Scene {
                 : new Revision(id, Map.of("config", "config-of-" + id, "image", "image"));
     }
 
-    /** The wanted revision; the instances are of revision {@code old}. */
+    /** Sets the desired revision. The instances stay on revision {@code old}. */
     public Scene wanting(String revision) {
         target = Optional.of(revision(revision));
         return this;
     }
 
-    /** A restarted member gets other credentials of the super user, and no other change; its revision is {@code rekeyed}. */
+    /** Sets the desired revision to {@code rekeyed}, which changes only the super user's credentials. */
     public Scene wantingOtherCredentials() {
         return wanting(REKEYED);
     }
 
-    /** The spec asks for this revision, and the pod template is another one. */
+    /** The spec asks for this revision, which is not released yet. */
     public Scene pushed(String revision) {
         unreleased = Optional.of(revision(revision));
         return this;
     }
 
-    /** The ensemble has passed the sanity test on the revision {@code old}, to which another pod template can return. */
+    /**
+     * The ensemble has passed the sanity test on revision {@code old}, so a newer pod template can be withdrawn to it.
+     */
     public Scene testedOnOld() {
         fallback = Optional.of(revision(OLD));
         return object("StatefulSet", ObjectState.State.CURRENT)
@@ -162,12 +164,12 @@ public final class Scene {
         return this;
     }
 
-    /** The member to describe. */
+    /** Returns the builder for a member. */
     public MemberSketch member(int id) {
         return members.get(id).in(this);
     }
 
-    /** The leader counts fewer followers than report that they follow it. */
+    /** The leader counts this many followers in sync, regardless of what they report. */
     public Scene leaderSeesFollowersInSync(int followers) {
         inSync = Optional.of(followers);
         return this;
@@ -194,17 +196,17 @@ public final class Scene {
         return this;
     }
 
-    /** A certificate for ten days between the servers. */
+    /** The servers use a quorum certificate that is valid for ten days, until the given time. */
     public Scene certificateUntil(Instant expires) {
         return certificate(expires, "");
     }
 
-    /** A certificate between the servers, which another one cannot replace. */
+    /** The servers use a quorum certificate, and its replacement was rejected. */
     public Scene certificateRefused(String reason) {
         return certificate(NOW.plus(Duration.ofDays(9)), reason);
     }
 
-    /** The Secret with the users of clients cannot be used, and servers keep those that they have. */
+    /** The Secret with the SASL users was rejected, so the servers keep their current users. */
     public Scene usersRefused(String reason) {
         refusedUsers = reason;
         return this;
@@ -221,7 +223,7 @@ public final class Scene {
         return this;
     }
 
-    /** The spec asks for other servers than the committed membership has. */
+    /** The spec asks for a different size than the committed membership has. */
     public Scene specAsksFor(int otherVoters, int otherObservers) {
         spec.voters(otherVoters).observers(otherObservers);
         return this;
@@ -233,14 +235,14 @@ public final class Scene {
         return this;
     }
 
-    /** One more replica, whose member the committed membership does not have. */
+    /** Adds a replica whose member is not in the committed membership. */
     public MemberSketch place(int id) {
         return members.computeIfAbsent(
                         id, missing -> new MemberSketch(id).revision(OLD).starting())
                 .in(this);
     }
 
-    /** No server has ever served, and nothing of the ensemble exists except what is described. */
+    /** No server has ever served, and nothing exists except what the test adds. */
     public Scene unborn() {
         born = false;
         proven = false;
@@ -248,7 +250,7 @@ public final class Scene {
         return this;
     }
 
-    /** The number of replicas that have an instance, or will get one. */
+    /** Sets the replica count. */
     public Scene places(int kept) {
         places = kept;
         return this;
@@ -264,14 +266,14 @@ public final class Scene {
         return this;
     }
 
-    /** What is known of the backups, in an ensemble whose spec asks for one a day, at 3:00. */
+    /** Sets the backup status, and schedules a daily backup at 3:00. */
     public Scene backups(BackupStatus known) {
         spec.backup(new BackupSpec(null, null, null, null));
         backups = new Backups(Optional.of(known), backups.filling());
         return this;
     }
 
-    /** How far the volumes are filled with a backup. */
+    /** Sets the progress of restoring a backup to the volumes. */
     public Scene filling(Filling.State state, String detail) {
         backups = new Backups(backups.status(), new Filling(state, detail));
         return this;
@@ -282,7 +284,7 @@ public final class Scene {
         return this;
     }
 
-    /** The committed membership, instead of the members that the scene began with. */
+    /** Sets the committed membership, which defaults to the scene's initial members. */
     public Scene committed(Membership membership) {
         committed = Optional.of(membership);
         return this;
@@ -298,7 +300,7 @@ public final class Scene {
         return this;
     }
 
-    /** The status before this observation, instead of the default, in which only the sanity test has passed. */
+    /** Sets the previous status. The default status records only a passed sanity test. */
     public Scene reported(EnsembleStatus before) {
         status = before;
         proven = false;
@@ -354,7 +356,10 @@ public final class Scene {
         return sketch.server() instanceof Server.Serving serving && serving.role() == role;
     }
 
-    /** By default, a member that does not serve was reported in this state for as long as it was not ready. */
+    /**
+     * By default, the previous status reports a member that does not serve as having been in that state since it became
+     * unready.
+     */
     private List<MemberStatus> remembered() {
         List<MemberStatus> reports = new ArrayList<>(remembered.isEmpty() ? status.members() : remembered);
         members.values().stream()

@@ -66,7 +66,7 @@ public final class SpecSketch {
         return new SpecSketch(voters);
     }
 
-    /** Another version, in the image of that version. */
+    /** Sets the version and the matching image. */
     public SpecSketch version(String number) {
         version = number;
         image = DEFAULTS.image().replace(DEFAULTS.version(), number);
@@ -103,7 +103,7 @@ public final class SpecSketch {
         return this;
     }
 
-    /** Makes the servers export their metrics; in a cluster, on this port. */
+    /** Enables the servers' metrics, which use this port on Kubernetes. */
     public SpecSketch metrics(int port) {
         metrics = new MetricsSpec(port);
         return this;
@@ -119,7 +119,7 @@ public final class SpecSketch {
         return this;
     }
 
-    /** Another class, for which servers get other volumes. */
+    /** Sets a new storage class, with rolling replacement of the volumes. */
     public SpecSketch replacedBy(String otherClass) {
         storageClass = otherClass;
         replacement = Replacement.Rolling;
@@ -146,7 +146,7 @@ public final class SpecSketch {
         return this;
     }
 
-    /** Makes clients log in as the users of a Secret. */
+    /** Enables SASL users from a Secret. */
     public SpecSketch users() {
         credentials = new Credentials(null, true);
         return this;
@@ -197,7 +197,7 @@ public final class SpecSketch {
         return this;
     }
 
-    /** A port for clients with TLS, beside the other one or alone. */
+    /** Adds a TLS client port. If TLS is required, the plaintext port is closed. */
     public SpecSketch clientTls(boolean required) {
         tls = new TlsSpec(false, new ClientTls(null, null, required));
         return this;

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
 
-/** One row of the decision table of a start, {@code start-decisions.csv}, which explains its columns. */
+/** One row of the start decision table, {@code start-decisions.csv}. The file explains its columns. */
 public record StartDecision(
         String disk,
         Optional<StartPermit> permit,
@@ -17,7 +17,7 @@ public record StartDecision(
         boolean modelled) {
     public static final String FILE = "/start-decisions.csv";
 
-    /** The exit code of the servers in tests, by which a start is recognized, since the script passes it on. */
+    /** The exit code of the fake server. The script passes it on, which shows that the server was started. */
     public static final int STARTED = 7;
 
     /** Whether a server has started in this pod before, and with which data. */

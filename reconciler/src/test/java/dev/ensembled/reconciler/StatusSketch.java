@@ -91,13 +91,13 @@ public final class StatusSketch {
         return this;
     }
 
-    /** A gate that has been closed since this time. */
+    /** Sets a gate that has been closed since the given time. */
     public StatusSketch closedGate(String gate, String reason, Instant since) {
         rollout = new RolloutStatus(null, gate, reason, since.toString(), 0);
         return this;
     }
 
-    /** The fingerprint for which the last sanity test passed. */
+    /** Sets the fingerprint for which the last sanity test passed. */
     public StatusSketch sanityTested(String fingerprint) {
         sanityTested = fingerprint;
         return this;
