@@ -14,7 +14,7 @@ public enum Cause {
     HEAP_FULL(
             "java\\.lang\\.OutOfMemoryError.*",
             "Its data does not fit into its heap",
-            "raise spec.jvm.heap and push; members that ended get the larger heap first. No data is lost"),
+            "raise spec.jvm.heap and push; members that exited get the larger heap first. No data is lost"),
 
     DISK_FULL(
             "No space left on device",

@@ -37,9 +37,9 @@ public record CertificateInUse(String use, String source, Instant begins, Instan
     public String problem(Instant now) {
         return "the certificate in " + source
                 + (hasExpired(now)
-                        ? " expired at " + expires + ", so that new connections fail. Renew it: the servers read it"
+                        ? " expired at " + expires + ", so new connections fail. Renew it: the servers read it"
                                 + " again within about three minutes, without a restart"
                         : " expires at " + expires + ": renew it")
-                + (refusal.isEmpty() ? "" : ". The content that it has now is not used: " + refusal);
+                + (refusal.isEmpty() ? "" : ". Its current content is not used: " + refusal);
     }
 }
