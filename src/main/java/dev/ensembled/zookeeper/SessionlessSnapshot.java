@@ -104,7 +104,7 @@ public final class SessionlessSnapshot extends InputStream {
         FileHeader header = new FileHeader();
         header.deserialize(in, "fileheader");
         if (header.getMagic() != FileSnap.SNAP_MAGIC) {
-            throw new IOException("the backup is no snapshot of ZooKeeper");
+            throw new IOException("the backup is not a ZooKeeper snapshot");
         }
         header.serialize(out, "fileheader");
         for (int sessions = in.readInt("count"); sessions > 0; sessions--) {

@@ -56,7 +56,7 @@ final class SnapshotZnodes implements Closeable {
         FileHeader header = new FileHeader();
         header.deserialize(archive, "fileheader");
         if (header.getMagic() != FileSnap.SNAP_MAGIC) {
-            throw new IOException("the backup is no snapshot of ZooKeeper");
+            throw new IOException("the backup is not a ZooKeeper snapshot");
         }
         for (int sessions = archive.readInt("count"); sessions > 0; sessions--) {
             archive.readLong("id");

@@ -175,7 +175,7 @@ public record StatefulSetOperations(KubernetesClient client, RecentWrites writes
             if (live.isPresent()) {
                 EmptyClaims empty = EmptyClaims.of(client, names, live.get());
                 if (wouldStrandLog(desired, live.get(), replacement)) {
-                    return new Outcome.Stale("a server has got its log volume since it was observed");
+                    return new Outcome.Stale("a server has received its log volume since it was observed");
                 }
                 empty.tryRelease();
                 Outcome prepared =

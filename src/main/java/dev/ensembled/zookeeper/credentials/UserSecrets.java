@@ -84,7 +84,7 @@ public record UserSecrets(SecretStore secrets) {
         }
         if (passwords.containsKey(SaslUsers.ENSEMBLED)) {
             return Optional.of("has the user " + SaslUsers.ENSEMBLED
-                    + ", as whom only ensembled itself logs in: give the user another name");
+                    + ", which is reserved for ensembled itself: rename the user");
         }
         return passwords.entrySet().stream()
                 .filter(user ->
