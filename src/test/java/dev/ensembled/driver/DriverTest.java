@@ -85,7 +85,7 @@ class DriverTest {
     }
 
     @Test
-    void nothingIsLeftOfARemovedEnsemble() {
+    void removedEnsembleLeavesNothingInMemory() {
         driver.listen(new CycleMetrics(new SimpleMeterRegistry()));
         driver.listen(new ProgressTracker((id, change) -> {}));
         platform.failing = BAD;
@@ -100,7 +100,7 @@ class DriverTest {
     }
 
     @Test
-    void reportedChangeEndsThePauseOfItsEnsemble() {
+    void reportedChangeTriggersACycleImmediately() {
         Duration hour = Duration.ofHours(1);
         try (Driver patient = follower(new FailingListener(), new RequeuePolicy(hour, hour, hour))) {
             patient.start(1);
@@ -114,7 +114,7 @@ class DriverTest {
     }
 
     @Test
-    void stuckWorkerIsDetectedAndDelaysNoOtherEnsemble() {
+    void stuckWorkerIsDetectedAndDoesNotDelayOtherEnsembles() {
         platform.stuck = BAD;
         driver.start(2);
         eventually(() -> platform.observations(BAD) == 1);
@@ -149,7 +149,7 @@ class DriverTest {
         assertThat(reported(BAD)).doesNotContain("cycle-failed");
     }
 
-    /** The closed gate in the stored status, with its reason. */
+    /** Returns the closed gate in the stored status, with its reason. */
     private String reported(EnsembleId id) {
         return store.get(id)
                 .flatMap(stored -> Optional.ofNullable(stored.status().rollout()))
@@ -158,7 +158,7 @@ class DriverTest {
     }
 
     @Test
-    void errorStallsItsEnsembleAndEndsNoWorker() {
+    void errorStallsItsEnsembleWithoutKillingAWorker() {
         platform.broken = BAD;
         driver.start(1);
 
@@ -181,7 +181,7 @@ class DriverTest {
     }
 
     @Test
-    void listenerThatFailsEndsNoWorkerAndFailsNoCycle() {
+    void failingListenerAffectsNeitherWorkersNorCycles() {
         platform.failing = BAD;
         try (Driver reported = driver(new FailingListener())) {
             reported.start(1);
@@ -219,7 +219,7 @@ class DriverTest {
     }
 
     @Test
-    void replicaThatFollowsObservesAndChangesNothingUntilItLeads() {
+    void standbyReplicaOnlyObservesUntilItLeads() {
         List<EnsembleId> reported = new CopyOnWriteArrayList<>();
         try (Driver follower = follower(new RecordingListener(reported), QUICK)) {
             follower.start(1);
@@ -235,7 +235,7 @@ class DriverTest {
     }
 
     @Test
-    void driverIsAtRestWhenAllItsCyclesHaveEnded() {
+    void driverIsAtRestWhenAllCyclesHaveFinished() {
         platform.stuck = BAD;
         driver.start(2);
         eventually(() -> platform.observations(BAD) == 1);
@@ -247,7 +247,7 @@ class DriverTest {
     }
 
     @Test
-    void cycleInProgressIsNotInterruptedByTheEnd() throws InterruptedException {
+    void runningCycleIsNotInterruptedByShutdown() throws InterruptedException {
         platform.stuck = BAD;
         driver.start(1);
         eventually(() -> platform.observations(BAD) == 1);
@@ -264,7 +264,7 @@ class DriverTest {
     }
 
     @Test
-    void endedLoopIsDetected() {
+    void stoppedLoopIsDetected() {
         driver.start(1);
         driver.close();
 
@@ -284,7 +284,7 @@ class DriverTest {
     }
 
     @Test
-    void anotherWriterIsNoFailureUntilItRepeats() {
+    void conflictIsNotAFailureUntilItRepeats() {
         platform.conflicts.set(1);
         driver.start(1);
         eventually(() -> platform.conflicts.get() == 0 && platform.observations(BAD) > 2);
@@ -298,7 +298,7 @@ class DriverTest {
     }
 
     @Test
-    void aStepWhosePreconditionNeverHoldsIsTriedLessAndLessOften() throws InterruptedException {
+    void persistentlyStaleStepIsRetriedWithBackoff() throws InterruptedException {
         platform.stale = BAD;
         driver.start(1);
         eventually(() -> platform.attempts.get() >= 2);
@@ -363,7 +363,7 @@ class DriverTest {
         }
     }
 
-    /** Two ensembles without changes, and others that cannot be read. */
+    /** Has two unchanging ensembles, and optionally some that cannot be read. */
     private static final class Store extends StubStore {
         private final Map<EnsembleId, Integer> statuses = new ConcurrentHashMap<>();
         volatile Set<EnsembleId> unreadable = Set.of();
@@ -373,7 +373,7 @@ class DriverTest {
             put(BAD, SpecSketch.of(1).build());
         }
 
-        /** How often the status of an ensemble was written. */
+        /** Returns how often an ensemble's status was written. */
         int statuses(EnsembleId id) {
             return statuses.getOrDefault(id, 0);
         }

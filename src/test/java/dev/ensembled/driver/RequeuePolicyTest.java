@@ -33,7 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** How long the driver waits before it reads the servers again, after a cycle of a roll that waits for something. */
+/** How long the driver waits before it probes the servers again, when a rolling restart is waiting for something. */
 class RequeuePolicyTest {
     private static final EnsembleId ID = new EnsembleId("test", "kafka");
     private static final Instant START = Instant.parse("2026-06-01T00:00:00Z");
@@ -46,7 +46,7 @@ class RequeuePolicyTest {
     private final StubStore store = new StubStore();
     private Instant now = START;
 
-    /** Runs cycles until one has to wait, and returns how long. */
+    /** Runs cycles until one has to wait, and returns the delay. */
     private Duration pause() {
         ReconcileCycle cycle = new ReconcileCycle(
                 store, platform, (id, writer, reader) -> platform.proof, Clock.fixed(now, ZoneOffset.UTC));
@@ -58,7 +58,7 @@ class RequeuePolicyTest {
     }
 
     @Test
-    void closedWindowProbesNoServerUntilAPush() {
+    void closedWindowUsesTheSettledInterval() {
         accept(SpecSketch.of(3).windows(List.of(NEVER_NOW)));
 
         assertThat(pause()).isEqualTo(SETTLED);
@@ -66,7 +66,7 @@ class RequeuePolicyTest {
     }
 
     @Test
-    void pendingApprovalProbesNoServer() {
+    void pendingApprovalUsesTheSettledInterval() {
         accept(SpecSketch.of(3).approval(Approval.Always));
 
         assertThat(pause()).isEqualTo(SETTLED);
@@ -74,7 +74,7 @@ class RequeuePolicyTest {
     }
 
     @Test
-    void pauseProbesNoServer() {
+    void pauseUsesTheSettledInterval() {
         accept(SpecSketch.of(3).paused(true));
 
         assertThat(pause()).isEqualTo(SETTLED);
@@ -82,7 +82,7 @@ class RequeuePolicyTest {
     }
 
     @Test
-    void budgetIsReadAtALowRate() {
+    void exhaustedPdbUsesTheBlockedInterval() {
         accept(SpecSketch.of(3));
         platform.budget = 0;
 
@@ -119,7 +119,7 @@ class RequeuePolicyTest {
     }
 
     @Test
-    void settledEnsemblesOfALargeFleetAreCheckedLessOftenEach() {
+    void settledEnsemblesAreCheckedLessOftenInALargeFleet() {
         assertThat(RequeuePolicy.DEFAULT.inFleetOf(10)).isEqualTo(RequeuePolicy.DEFAULT);
         assertThat(RequeuePolicy.DEFAULT.inFleetOf(1_000).settled()).isEqualTo(Duration.ofSeconds(100));
     }
@@ -146,7 +146,7 @@ class RequeuePolicyTest {
         store.put(ID, spec.settle(Duration.ZERO).build(), EnsembleStatus.empty().withSanityTested("before"));
     }
 
-    /** Three servers that serve at another revision than the wanted one. */
+    /** Three serving servers on an outdated revision. */
     private static final class FakePlatform extends StubPlatform {
         private static final Instant LONG_AGO = Instant.parse("2026-01-01T00:00:00Z");
         private static final Membership THREE = Membership.ofMajority(0x100000000L, Set.of(1, 2, 3), Set.of());

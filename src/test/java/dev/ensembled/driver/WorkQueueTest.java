@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class WorkQueueTest {
-    private static final Duration NOT_AT_ALL = Duration.ZERO;
+    private static final Duration NO_WAIT = Duration.ZERO;
 
     private final AtomicLong nanos = new AtomicLong(Long.MAX_VALUE - 5); // a clock that overflows soon, as it may
     private final WorkQueue<String> queue = new WorkQueue<>(nanos::get);
@@ -16,10 +16,10 @@ class WorkQueueTest {
     void keyIsHandedOutOnceWhenItIsDue() throws InterruptedException {
         queue.add("a", Duration.ofNanos(10));
 
-        assertThat(queue.take(NOT_AT_ALL)).isEmpty();
+        assertThat(queue.take(NO_WAIT)).isEmpty();
         nanos.addAndGet(10);
-        assertThat(queue.take(NOT_AT_ALL)).contains("a");
-        assertThat(queue.take(NOT_AT_ALL)).isEmpty();
+        assertThat(queue.take(NO_WAIT)).contains("a");
+        assertThat(queue.take(NO_WAIT)).isEmpty();
     }
 
     @Test
@@ -29,32 +29,32 @@ class WorkQueueTest {
         queue.add("a", Duration.ofNanos(50));
         nanos.addAndGet(10);
 
-        assertThat(queue.take(NOT_AT_ALL)).contains("a");
+        assertThat(queue.take(NO_WAIT)).contains("a");
         queue.done("a");
         nanos.addAndGet(1000);
-        assertThat(queue.take(NOT_AT_ALL)).isEmpty();
+        assertThat(queue.take(NO_WAIT)).isEmpty();
     }
 
     @Test
     void keyInProgressIsNotHandedOutAgainUntilItIsDone() throws InterruptedException {
         queue.add("a", Duration.ZERO);
-        assertThat(queue.take(NOT_AT_ALL)).contains("a");
+        assertThat(queue.take(NO_WAIT)).contains("a");
 
         queue.add("a", Duration.ZERO);
-        assertThat(queue.take(NOT_AT_ALL)).isEmpty();
+        assertThat(queue.take(NO_WAIT)).isEmpty();
 
         queue.done("a");
-        assertThat(queue.take(NOT_AT_ALL)).contains("a");
+        assertThat(queue.take(NO_WAIT)).contains("a");
     }
 
     @Test
     void busyKeyDoesNotDelayAnother() throws InterruptedException {
         queue.add("a", Duration.ZERO);
-        assertThat(queue.take(NOT_AT_ALL)).contains("a");
+        assertThat(queue.take(NO_WAIT)).contains("a");
         queue.add("a", Duration.ZERO);
         queue.add("b", Duration.ZERO);
 
-        assertThat(queue.take(NOT_AT_ALL)).contains("b");
+        assertThat(queue.take(NO_WAIT)).contains("b");
     }
 
     @Test
@@ -64,8 +64,8 @@ class WorkQueueTest {
         queue.addUnlessPending("failed");
         queue.addUnlessPending("new");
 
-        assertThat(queue.take(NOT_AT_ALL)).contains("new");
-        assertThat(queue.take(NOT_AT_ALL)).isEmpty();
+        assertThat(queue.take(NO_WAIT)).contains("new");
+        assertThat(queue.take(NO_WAIT)).isEmpty();
     }
 
     @Test
@@ -79,7 +79,7 @@ class WorkQueueTest {
     }
 
     @Test
-    void keysThatAreDueAndNotTakenWait() throws InterruptedException {
+    void dueKeysCountAsWaitingUntilTaken() throws InterruptedException {
         queue.add("late", Duration.ofNanos(10));
         queue.add("now", Duration.ofNanos(30));
         queue.add("later", Duration.ofNanos(1000));
@@ -88,7 +88,7 @@ class WorkQueueTest {
         nanos.addAndGet(30);
         assertThat(queue.waiting()).isEqualTo(new WorkQueue.Waiting(2, Duration.ofNanos(20)));
 
-        queue.take(NOT_AT_ALL);
+        queue.take(NO_WAIT);
         assertThat(queue.waiting()).isEqualTo(new WorkQueue.Waiting(1, Duration.ZERO));
     }
 }

@@ -76,7 +76,7 @@ class ApiServerOutageIT {
                     .serverSideApply();
             return true;
         } catch (io.fabric8.kubernetes.client.KubernetesClientException e) {
-            // Not up yet: polled until the deadline.
+            // The API server is not up yet; the caller polls until the deadline.
             return false;
         }
     }

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Whole rollouts of one server, in a cluster whose rules the spec breaks at first: its storage classes and quotas. */
+/** Complete rollouts of one server, with specs that initially violate the cluster's storage classes or quotas. */
 class ClusterRulesIT extends StoreFixture {
     private static final String SINGLE =
             """
@@ -45,7 +45,7 @@ class ClusterRulesIT extends StoreFixture {
     private final ReconcileCycle cycle =
             new ReconcileCycle(store, platform, new ZooKeeperSanityTest(platform::superPasswords), Clock.systemUTC());
 
-    /** A quota counts the pods of other tests, too. */
+    /** A quota also counts the pods of other tests. */
     @AfterEach
     void removePods() {
         cluster.client.apps().statefulSets().inNamespace(cluster.namespace).delete();
@@ -57,8 +57,8 @@ class ClusterRulesIT extends StoreFixture {
     @ParameterizedTest
     @Tag("long")
     @CsvSource({"gp2, 256Mi", "standard, 300Gi"})
-    void volumeThatWasNeverMadeMayBeAnotherOne(String storageClass, String size) {
-        // Given a server whose volume cannot be made: the class does not exist, or the pod fits no node
+    void unprovisionedVolumeCanBeChanged(String storageClass, String size) {
+        // Given a server whose volume cannot be provisioned: the class does not exist, or the pod fits no node
         store.accept(
                 resource(SINGLE.replace("standard", storageClass).replace("256Mi", size)
                         + "  podTemplate: {spec: {nodeSelector: {no: such}}}\n"),
@@ -72,20 +72,20 @@ class ClusterRulesIT extends StoreFixture {
     }
 
     @Test
-    void serverDoesNotLeaveForAPodThatAQuotaRefuses() {
-        // Given a server that runs, and a quota that its next pod does not meet
+    void serverKeepsRunningIfAQuotaWouldRejectItsReplacement() {
+        // Given a running server, and a quota that its replacement pod would violate
         store.accept(resource(SINGLE), SYNCED);
         await(status -> status.isTrue("Ready"));
         String uid = pod().getMetadata().getUid();
         ResourceQuota withoutCpu = quota(Map.of("limits.cpu", new Quantity("4")));
 
-        // When its heap changes, then it keeps running, and the reason is named
+        // When its heap changes, then it keeps running, and the reason is reported
         store.accept(resource(SINGLE.replace("64Mi", "72Mi")), SYNCED);
         await(status -> "refused-by-api".equals(status.rollout().gate()));
         assertThat(status().rollout().reason()).contains("must specify limits.cpu");
         assertThat(pod().getMetadata().getUid()).isEqualTo(uid);
 
-        // And a quota that has room for one such pod does not hold it
+        // And a quota with room for one such pod does not block the restart
         cluster.client.resource(withoutCpu).delete();
         ResourceQuota full = quota(Map.of("pods", new Quantity("1"), "limits.memory", new Quantity("300Mi")));
         await(status -> status.isTrue("Ready"));
@@ -93,9 +93,12 @@ class ClusterRulesIT extends StoreFixture {
         cluster.client.resource(full).delete();
     }
 
-    /** As after the upgrade of Kubernetes to 1.34.0, which stores a pod template without the null that earlier versions wrote. */
+    /**
+     * Simulates the upgrade to Kubernetes 1.34.0, which stores a pod template without the null that earlier versions
+     * wrote.
+     */
     @Test
-    void sameTemplateUnderAnotherNameIsTheSameRevision() throws Exception {
+    void sameTemplateUnderANewNameIsTheSameRevision() throws Exception {
         store.accept(resource(SINGLE), SYNCED);
         await(status -> status.isTrue("Ready"));
         String revisions = "/apis/apps/v1/namespaces/" + cluster.namespace + "/controllerrevisions";
@@ -118,7 +121,7 @@ class ClusterRulesIT extends StoreFixture {
 
     @Tag("long")
     @Test
-    void nothingIsLeftInMemoryOfARemovedEnsemble() {
+    void removedEnsembleLeavesNothingInMemory() {
         id = new EnsembleId(cluster.namespace, "forgotten");
         store.accept(resource(SINGLE), SYNCED);
         await(EnsembleStatus::wasBootstrapped);
@@ -128,7 +131,7 @@ class ClusterRulesIT extends StoreFixture {
         TestNamespace.await(
                 "the end of the resource", () -> live() == null && cycle.run(id).isEmpty());
 
-        // These are kept by object, not by ensemble, and expire with time
+        // These are keyed by object rather than by ensemble, and expire over time
         assertThat(Retained.mentions(cycle, id))
                 .allMatch(field ->
                         field.matches("(RememberedSecrets|DriftConflict|EventPublisher|Counted|EnsembleEvent)\\..*"));
@@ -137,20 +140,20 @@ class ClusterRulesIT extends StoreFixture {
     @Test
     @Tag("long")
     void onlyServerIsRestartedAlthoughItIsNotReady() {
-        // Given a server that serves, and whose pod waits for a condition that nobody sets
+        // Given a serving server whose pod waits for a readiness gate that is never set
         store.accept(
                 resource(SINGLE + "  podTemplate: {spec: {readinessGates: [{conditionType: example.com/never}]}}\n"),
                 SYNCED);
         await(status -> "member-not-ready".equals(status.rollout().gate()));
 
-        // When that is reverted, then its budget lets it go
+        // When that is reverted, then the PDB allows the eviction
         store.accept(resource(SINGLE), SYNCED);
         await(status -> status.isTrue("Ready"));
     }
 
-    /** Neither the claim templates of a StatefulSet nor the labels of a pod can change without a replacement. */
+    /** Changing a StatefulSet's claim templates or its pod template's labels would need a replacement. */
     @Test
-    void labelsOfTheResourceReachItsObjectsWithoutARestart() {
+    void resourceLabelsPropagateWithoutARestart() {
         store.accept(resource(SINGLE), SYNCED);
         await(status -> status.isTrue("Ready"));
         List<String> before = uids();
@@ -226,7 +229,7 @@ class ClusterRulesIT extends StoreFixture {
             try {
                 cycle.run(id);
             } catch (RetryLaterException e) {
-                // As the driver does
+                // Retry, as the driver does
                 return false;
             }
             return reached.test(status());

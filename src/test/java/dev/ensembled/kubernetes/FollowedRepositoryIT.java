@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What commits of a repository change in the resources of a real cluster. */
+/** How commits to a repository change the custom resources in a real cluster. */
 @Tag("api-server")
 class FollowedRepositoryIT extends StoreFixture {
     @Test
@@ -30,19 +30,19 @@ class FollowedRepositoryIT extends StoreFixture {
         String other = text.replace("name: " + id.name(), "name: " + id.name() + "-other");
         try (ConfigRepo first = new ConfigRepo(directory.resolve("first.git"));
                 ConfigRepo second = new ConfigRepo(directory.resolve("second.git"))) {
-            // Given an ensemble of one repository
+            // Given an ensemble from one repository
             follow(
                     first,
                     "here",
                     first.write("kafka.yaml", text).write("x.yaml", other).commit("First"));
             assertThat(source().origin()).endsWith("first?ref=main");
-            // When the daemon follows another repository, then the removal waits for a confirmation, and ensembles
+            // When the daemon follows a different repository, then the removal waits for a confirmation, and ensembles
             // that both define are taken over
             follow(second, "here", second.write("x.yaml", other).commit("First"));
             assertThat(live().getMetadata().getDeletionTimestamp()).isNull();
             assertThat(source().state()).isEqualTo("RemovalPending");
             assertThat(source().message()).contains("first?ref=main", "second?ref=main", "ensembled approve");
-            // When it follows the first repository again, and another daemon follows the second one
+            // When the daemon follows the first repository again, and a second daemon follows the second one
             follow(first, "here", first.head("main"));
             assertThat(source().state()).isEqualTo("Synced");
             String version = live().getMetadata().getResourceVersion();
@@ -50,7 +50,7 @@ class FollowedRepositoryIT extends StoreFixture {
                     second,
                     "there",
                     second.write("x.yaml", other.replace("-other", "-third")).commit("Third"));
-            // Then the other daemon writes to no ensemble that is not its own
+            // Then the second daemon writes only to its own ensembles
             assertThat(live().getMetadata().getResourceVersion()).isEqualTo(version);
             // When the file is removed from the recorded repository, then the ensemble is removed
             follow(first, "here", first.delete("kafka.yaml").commit("Remove"));

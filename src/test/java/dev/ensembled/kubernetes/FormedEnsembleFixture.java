@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 
-/** One real ensemble of three in a real cluster; each test leaves it settled and serving. */
+/** A three-server ensemble in a real cluster. Each test leaves it settled and serving. */
 abstract class FormedEnsembleFixture extends KubernetesFixture {
     static final String SPEC =
             """
@@ -67,9 +67,9 @@ abstract class FormedEnsembleFixture extends KubernetesFixture {
         }
     }
 
-    /** Applies to new claims the annotations by which other tools do not prune them. */
-    void markClaims(Observed seen) {
-        List<ObjectState> claims = seen.objects().stream()
+    /** Adds the annotations that keep other tools from pruning new PVCs. */
+    void markClaims(Observed observation) {
+        List<ObjectState> claims = observation.objects().stream()
                 .filter(object -> object.kind().equals("PersistentVolumeClaim"))
                 .toList();
         if (!claims.isEmpty()) {
@@ -78,11 +78,12 @@ abstract class FormedEnsembleFixture extends KubernetesFixture {
         }
     }
 
-    static boolean settled(Observed seen) {
-        return states(seen).equals(Set.of(State.CURRENT))
-                && seen.target().isPresent()
-                && seen.budgets().stream().allMatch(budget -> budget.current() && budget.disruptionsAllowed() == 1)
-                && seen.members().stream()
+    static boolean settled(Observed observation) {
+        return states(observation).equals(Set.of(State.CURRENT))
+                && observation.target().isPresent()
+                && observation.budgets().stream()
+                        .allMatch(budget -> budget.current() && budget.disruptionsAllowed() == 1)
+                && observation.members().stream()
                         .allMatch(member -> member.serves()
                                 && member.instance().orElseThrow().ready()
                                 && member.instance().get().phase() == Phase.RUNNING);

@@ -36,14 +36,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The data of ensembles is copied by pods beside their servers, and put back. */
+/** Copies an ensemble's data through helper pods, and restores it. */
 class KubernetesDataIT extends KubernetesFixture {
     private final EnsembleData data = new KubernetesData(cluster.client);
 
     @TempDir
     Path dir;
 
-    private record Kept(String zxid, Path file, long bytes) implements Snapshot {
+    private record SavedSnapshot(String zxid, Path file, long bytes) implements Snapshot {
         @Override
         public InputStream open() throws IOException {
             return Files.newInputStream(file);
@@ -53,8 +53,8 @@ class KubernetesDataIT extends KubernetesFixture {
     @Tag("long")
     @ParameterizedTest
     @CsvSource({"3.8.6, networkPolicy: {}", "3.9.5, tls: {quorum: true}"})
-    void dataIsCopiedUnderLoadAndPutBack(String version, String more) throws Exception {
-        // Given three servers, and a client that writes
+    void dataIsCopiedUnderLoadAndRestored(String version, String more) throws Exception {
+        // Given three servers, and a client that keeps writing
         String name = "kafka-" + version.replace('.', '-');
         Desired three = desired(
                 name,
@@ -80,9 +80,9 @@ class KubernetesDataIT extends KubernetesFixture {
 
             // When the data is copied
             int acknowledged = client.acknowledged();
-            Kept kept;
+            SavedSnapshot saved;
             try (Copy copy = data.copy(three, committed)) {
-                kept = keep(copy);
+                saved = save(copy);
                 // Then nothing has changed for the members and the clients
                 Observed after = platform.observe(three, FORMED, ReadMode.FRESH);
                 assertThat(membership(after)).isEqualTo(committed);
@@ -92,8 +92,8 @@ class KubernetesDataIT extends KubernetesFixture {
             }
             client.stop();
 
-            // When it replaces the data of all members, one of which has lost its volume
-            endServers(three);
+            // When the copy replaces the data of all members, one of which has lost its volume
+            stopServers(three);
             cluster.client
                     .persistentVolumeClaims()
                     .inNamespace(cluster.namespace)
@@ -107,14 +107,14 @@ class KubernetesDataIT extends KubernetesFixture {
                                     .withName("data-" + name + "-2")
                                     .get()
                             == null);
-            Kept half = new Kept(kept.zxid(), kept.file(), kept.bytes() * 2);
+            SavedSnapshot half = new SavedSnapshot(saved.zxid(), saved.file(), saved.bytes() * 2);
             assertThatThrownBy(() -> data.fill(three, committed.ids(), committed, 1000, half))
                     .hasMessageContaining("bytes early");
-            data.fill(three, committed.ids(), committed, 1000, kept);
+            data.fill(three, committed.ids(), committed, 1000, saved);
             apply(three);
             Observed restored = awaitServing(three);
 
-            // Then each write is there that was acknowledged before, and no transaction is halved
+            // Then every write that was acknowledged before the copy is present, and no transaction is partial
             assertThat(membership(restored).voters()).isEqualTo(committed.voters());
             for (int member = 1; member <= 3; member++) {
                 assertThat(PairingClient.pairsAt(address(restored, member)))
@@ -124,28 +124,28 @@ class KubernetesDataIT extends KubernetesFixture {
         }
     }
 
-    /** Less than what is collected before something is sent. */
+    /** The backup is smaller than the send buffer. */
     @Test
     @Tag("long")
-    void aBackupOfAFewBytesIsPutBack() throws Exception {
+    void tinyBackupIsRestored() throws Exception {
         Desired single = desired("empty", "{version: 3.9.5, voters: 1, jvm: {heap: 64Mi}, storage: {size: 1Gi}}");
         apply(single);
         permit(single, 1, StartPermit.BOOTSTRAP, single.membership());
         Membership committed = membership(awaitServing(single));
-        Kept kept;
+        SavedSnapshot saved;
         try (Copy copy = data.copy(single, committed)) {
-            kept = keep(copy);
+            saved = save(copy);
         }
-        endServers(single);
+        stopServers(single);
 
-        data.fill(single, committed.ids(), committed, 1000, kept);
+        data.fill(single, committed.ids(), committed, 1000, saved);
 
         apply(single);
         assertThat(membership(awaitServing(single)).voters()).isEqualTo(committed.voters());
     }
 
     @Test
-    void nothingStaysBehindOfACopyThatWasInterruptedOrOfAKilledDaemon() throws Exception {
+    void interruptedCopyOrKilledDaemonLeavesNothingBehind() throws Exception {
         // Given one server
         Desired single = desired("solr", "{version: 3.9.5, voters: 1, jvm: {heap: 64Mi}, storage: {size: 1Gi}}");
         apply(single);
@@ -162,7 +162,7 @@ class KubernetesDataIT extends KubernetesFixture {
         assertThatThrownBy(copying::get).hasCauseInstanceOf(InterruptedException.class);
         assertThat(pods(single)).isEmpty();
 
-        // And when a daemon is killed that had a copy
+        // And when a daemon is killed while it has a copy
         EnsembleData killed = new KubernetesData(cluster.client);
         Copy left = killed.copy(single, committed);
         killed.clean(single.id());
@@ -175,7 +175,7 @@ class KubernetesDataIT extends KubernetesFixture {
     /** The sidecar keeps the pod running after the script has failed, here because no server runs. */
     @Tag("long")
     @Test
-    @SuppressWarnings("try") // The webhook acts by being registered.
+    @SuppressWarnings("try") // The webhook only needs to be registered.
     void failureIsReportedWithItsCauseAlthoughASidecarWasInjected() throws Exception {
         Desired single = desired(
                 "meshed",
@@ -209,15 +209,15 @@ class KubernetesDataIT extends KubernetesFixture {
         assertThat(pods(single)).isEmpty();
     }
 
-    private Kept keep(Copy copy) throws IOException {
+    private SavedSnapshot save(Copy copy) throws IOException {
         try (InputStream content = copy.open()) {
             Path file = Files.write(dir.resolve(copy.zxid()), content.readAllBytes());
             assertThat(file).hasSize(copy.bytes());
-            return new Kept(copy.zxid(), file, copy.bytes());
+            return new SavedSnapshot(copy.zxid(), file, copy.bytes());
         }
     }
 
-    private void endServers(Desired desired) {
+    private void stopServers(Desired desired) {
         TestNamespace.await("the end of the servers to begin", () -> {
             Observed now = platform.observe(desired, FORMED, ReadMode.FRESH);
             return platform.act(desired, new EnsembleStep.ScaleDown(now.replicas(), 0, List.of()))

@@ -34,7 +34,7 @@ class KubernetesDisruptionsIT extends FormedEnsembleFixture {
     private static final Logger LOG = Logger.getLogger(KubernetesDisruptionsIT.class);
 
     @Test
-    void exhaustedBudgetBlocksARestartAndIsNamed() {
+    void exhaustedPdbBlocksARestartAndIsReported() {
         Desired frozen = desired("kafka", SPEC.replace("voters: 3", "voters: 3, budget: {maxUnavailable: 0}"));
         platform.act(frozen, TestNamespace.apply(frozen, platform.observe(frozen, FORMED, ReadMode.FRESH)));
         TestNamespace.await("the budget to be seen", () -> probe().budgets().stream()
@@ -52,7 +52,7 @@ class KubernetesDisruptionsIT extends FormedEnsembleFixture {
     }
 
     @Test
-    void severalBudgetsOnAPodBlockARestart() {
+    void multiplePdbsOnAPodBlockARestart() {
         cluster.client
                 .resource(new PodDisruptionBudgetBuilder()
                         .withNewMetadata()
@@ -113,7 +113,7 @@ class KubernetesDisruptionsIT extends FormedEnsembleFixture {
     }
 
     @Test
-    void restartReturnsTheServerWithItsOwnData() throws IOException {
+    void restartedServerKeepsItsData() throws IOException {
         Member follower = probe().members().stream()
                 .filter(member -> !member.leads())
                 .findFirst()
@@ -178,7 +178,7 @@ class KubernetesDisruptionsIT extends FormedEnsembleFixture {
     }
 
     @Test
-    void evictionRefusedByAnAdmissionPolicyIsAGate() {
+    void evictionRejectedByAnAdmissionPolicyClosesAGate() {
         try (var policy = new RefusingPolicy(cluster, "CREATE", "pods/eviction", () -> tryEviction("kafka-0"))) {
             assertThat(restart(1, instance(1))).isInstanceOfSatisfying(Outcome.Blocked.class, blocked -> {
                 assertThat(blocked.gate()).hasToString("eviction-refused");

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.TestInstance;
 
-/** A platform in a namespace of a real cluster, with the reads and changes that its tests need. */
+/** A platform in one namespace of a real cluster, with helpers for its tests. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class KubernetesFixture {
     static final YAMLMapper YAML = new YAMLMapper();
@@ -33,7 +33,7 @@ abstract class KubernetesFixture {
     final KubernetesPlatform platform =
             new KubernetesPlatform(cluster.client, cluster.cache, TestNamespace::ask, asked, Clock.systemUTC());
 
-    /** Permits the start, again whenever the pod changes in between. */
+    /** Gives a member its start permit, and retries if the pod changes in between. */
     void permit(Desired ensemble, int member, StartPermit how, Membership membership) {
         TestNamespace.await("member " + member + " to be admitted", () -> platform.observe(
                         ensemble, FORMED, ReadMode.FRESH)
@@ -46,7 +46,7 @@ abstract class KubernetesFixture {
     }
 
     @AfterAll
-    void leave() {
+    void tearDown() {
         cluster.close();
     }
 

@@ -70,7 +70,7 @@ class KubernetesHistoryIT extends StoreFixture {
     }
 
     @Test
-    void theHistoryIsNoPartOfTheManifestsAndNoDrift() {
+    void historyIsNotPartOfTheManifestsAndNeverDrifts() {
         store.accept(resource(SPEC), SYNCED);
         objects();
         record(HISTORY);
@@ -108,7 +108,7 @@ class KubernetesHistoryIT extends StoreFixture {
     }
 
     @Test
-    void aHistoryThatCannotBeReadIsReplaced() {
+    void unreadableHistoryIsReplaced() {
         store.accept(resource(SPEC), SYNCED);
         for (String content : List.of("{ not json", "{\"version\":99,\"commits\":[]}")) {
             record(HISTORY);
@@ -123,7 +123,7 @@ class KubernetesHistoryIT extends StoreFixture {
     }
 
     @Test
-    void aConfigMapOfThatNameThatIsNotOursIsLeftAlone() {
+    void foreignConfigMapWithTheSameNameIsLeftAlone() {
         store.accept(resource(SPEC), SYNCED);
         ConfigMap theirs = cluster.client
                 .resource(new ConfigMapBuilder()

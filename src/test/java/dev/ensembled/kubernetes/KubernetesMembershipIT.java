@@ -66,7 +66,7 @@ class KubernetesMembershipIT extends FormedEnsembleFixture {
     }
 
     @Test
-    void replicasAreRemovedFromTheObservedSetOnly() {
+    void scaleDownAppliesOnlyToTheObservedStatefulSet() {
         Replicas seen = probe().replicas();
         patch("StatefulSet", "kafka", "{\"metadata\":{\"annotations\":{\"changed\":\"since\"}}}");
 
@@ -90,7 +90,7 @@ class KubernetesMembershipIT extends FormedEnsembleFixture {
     }
 
     @Test
-    void permitIsRemovedFromTheObservedPodOnlyAndARejectionIsNoFailure() {
+    void permitIsRemovedOnlyFromTheObservedPodAndARejectionIsTolerated() {
         Instance instance = instance(2);
         Runnable dryRun = () -> cluster.client
                 .pods()

@@ -39,19 +39,19 @@ import org.junit.jupiter.api.Test;
 class KubernetesObjectsIT extends FormedEnsembleFixture {
     @Test
     void ensembleFormsUnderRestrictedPodSecurityOnSeparateNodes() {
-        Observed seen = probe();
+        Observed observation = probe();
 
-        assertThat(seen.members()).extracting(Member::id).containsExactly(1, 2, 3);
-        assertThat(seen.leader()).isPresent();
-        assertThat(seen.members())
+        assertThat(observation.members()).extracting(Member::id).containsExactly(1, 2, 3);
+        assertThat(observation.leader()).isPresent();
+        assertThat(observation.members())
                 .extracting(member -> member.instance().orElseThrow().location().orElseThrow())
                 .doesNotHaveDuplicates();
-        assertThat(seen.members())
+        assertThat(observation.members())
                 .extracting(member -> member.instance().orElseThrow().revision())
-                .containsOnly(seen.target().orElseThrow().id());
-        assertThat(seen.members().get(0).instance().orElseThrow().aspects())
+                .containsOnly(observation.target().orElseThrow().id());
+        assertThat(observation.members().get(0).instance().orElseThrow().aspects())
                 .containsOnlyKeys("config", "credentials", "image", "jvm", "resources", "template");
-        assertThat(seen.budgets())
+        assertThat(observation.budgets())
                 .containsExactly(new Budget("kafka-budget", Set.of(1, 2, 3), 1, true, Optional.of(1)));
         assertThat(changed).contains(desired.id());
     }
@@ -75,9 +75,9 @@ class KubernetesObjectsIT extends FormedEnsembleFixture {
         patch("Service", "kafka", "{\"spec\":{\"selector\":{\"extra\":\"x\"},\"type\":\"NodePort\"}}");
         patch("PodDisruptionBudget", "kafka-budget", "{\"spec\":{\"maxUnavailable\":3}}");
 
-        Observed seen = probe();
+        Observed observation = probe();
 
-        assertThat(seen.objects().stream()
+        assertThat(observation.objects().stream()
                         .filter(object -> object.state() != State.CURRENT)
                         .map(object -> object.in(ObjectVersion.NONE)))
                 .containsExactlyInAnyOrder(
@@ -88,7 +88,8 @@ class KubernetesObjectsIT extends FormedEnsembleFixture {
                                 State.DRIFTED,
                                 List.of("spec.maxUnavailable"),
                                 "a-person"));
-        assertThat(platform.act(desired, TestNamespace.apply(desired, seen))).isInstanceOf(Outcome.Applied.class);
+        assertThat(platform.act(desired, TestNamespace.apply(desired, observation)))
+                .isInstanceOf(Outcome.Applied.class);
         assertThat(states(probe())).containsExactly(State.CURRENT);
     }
 
@@ -122,11 +123,11 @@ class KubernetesObjectsIT extends FormedEnsembleFixture {
                 "the cache to see it",
                 () -> cluster.cache.read(names).find("Service", "kafka").isEmpty());
 
-        Observed seen = probe();
+        Observed observation = probe();
 
-        assertThat(object(seen, "Service/kafka"))
+        assertThat(object(observation, "Service/kafka"))
                 .isEqualTo(new ObjectState("Service", "kafka", State.DRIFTED, List.of(), ""));
-        platform.act(desired, TestNamespace.apply(desired, seen));
+        platform.act(desired, TestNamespace.apply(desired, observation));
         assertThat(cluster.client
                         .services()
                         .inNamespace(cluster.namespace)
@@ -142,10 +143,10 @@ class KubernetesObjectsIT extends FormedEnsembleFixture {
         patch("Service", "kafka", "{\"spec\":{\"selector\":{\"extra\":\"y\"}}}");
         String version = service().getMetadata().getResourceVersion();
 
-        assertStale(another().act(desired, TestNamespace.apply(desired, before)), "Service/kafka was changed");
+        assertStale(otherDaemon().act(desired, TestNamespace.apply(desired, before)), "Service/kafka was changed");
 
         assertThat(service().getMetadata().getResourceVersion()).isEqualTo(version);
-        assertThat(another().act(desired, TestNamespace.apply(desired, probe())))
+        assertThat(otherDaemon().act(desired, TestNamespace.apply(desired, probe())))
                 .isInstanceOf(Outcome.Applied.class);
     }
 
@@ -154,11 +155,12 @@ class KubernetesObjectsIT extends FormedEnsembleFixture {
         Observed current = probe();
         cluster.client.resource(service()).delete();
         Observed absent = probe();
-        assertThat(another().act(desired, TestNamespace.apply(desired, absent))).isInstanceOf(Outcome.Applied.class);
+        assertThat(otherDaemon().act(desired, TestNamespace.apply(desired, absent)))
+                .isInstanceOf(Outcome.Applied.class);
         String version = service().getMetadata().getResourceVersion();
 
-        assertStale(another().act(desired, TestNamespace.apply(desired, absent)), "Service/kafka was created");
-        assertStale(another().act(desired, TestNamespace.apply(desired, current)), "Service/kafka was replaced");
+        assertStale(otherDaemon().act(desired, TestNamespace.apply(desired, absent)), "Service/kafka was created");
+        assertStale(otherDaemon().act(desired, TestNamespace.apply(desired, current)), "Service/kafka was replaced");
 
         assertThat(service().getMetadata().getResourceVersion()).isEqualTo(version);
     }
@@ -168,16 +170,16 @@ class KubernetesObjectsIT extends FormedEnsembleFixture {
         Observed before = probe();
         cluster.client.resource(service()).delete();
 
-        assertStale(another().act(desired, TestNamespace.apply(desired, before)), "Service/kafka was deleted");
+        assertStale(otherDaemon().act(desired, TestNamespace.apply(desired, before)), "Service/kafka was deleted");
 
         assertThat(service()).isNull();
-        assertThat(another().act(desired, TestNamespace.apply(desired, probe())))
+        assertThat(otherDaemon().act(desired, TestNamespace.apply(desired, probe())))
                 .isInstanceOf(Outcome.Applied.class);
     }
 
-    /** Between the last read and the write there is no decision: only the API server can refuse the write. */
+    /** No decision is made between the last read and the write, so only the API server can reject the write. */
     @Test
-    void aWriteIsRefusedIfAnythingHappensAfterTheLastRead() {
+    void writeIsRejectedIfTheObjectChangesAfterTheLastRead() {
         Service read = service();
         assertConflict(() -> applied(Optional.empty()));
         patch("Service", "kafka", "{\"metadata\":{\"annotations\":{\"x\":\"y\"}}}");
@@ -186,7 +188,7 @@ class KubernetesObjectsIT extends FormedEnsembleFixture {
         assertConflict(() -> applied(Optional.of(read)));
         assertThat(service()).as("not created again").isNull();
 
-        another().act(desired, TestNamespace.apply(desired, probe()));
+        otherDaemon().act(desired, TestNamespace.apply(desired, probe()));
         assertConflict(() -> applied(Optional.of(read)));
         assertConflict(() -> Precondition.delete(cluster.client, read));
         assertThat(service()).isNotNull();
@@ -194,21 +196,22 @@ class KubernetesObjectsIT extends FormedEnsembleFixture {
     }
 
     @Test
-    void anObjectWithoutOurLabelsWhichNoWatchContainsIsRepaired() {
+    void unwatchedObjectThatLostItsLabelsIsRepaired() {
         patch("Service", "kafka", "{\"metadata\":{\"labels\":null}}");
         TestNamespace.await(
                 "the cache to lose it",
                 () -> cluster.cache.read(names).find("Service", "kafka").isEmpty());
 
-        Observed cached = another().observe(desired, FORMED, ReadMode.CACHED);
+        Observed cached = otherDaemon().observe(desired, FORMED, ReadMode.CACHED);
 
         assertThat(object(cached, "Service/kafka").version()).isEqualTo(ObjectVersion.NONE);
-        assertThat(another().act(desired, TestNamespace.apply(desired, cached))).isInstanceOf(Outcome.Applied.class);
+        assertThat(otherDaemon().act(desired, TestNamespace.apply(desired, cached)))
+                .isInstanceOf(Outcome.Applied.class);
         assertThat(states(probe())).containsExactly(State.CURRENT);
     }
 
     @Test
-    void anOlderScaleDownDeletesNoVolumes() {
+    void staleScaleDownDeletesNoVolumes() {
         Desired fewer = desired("kafka", SPEC.replace("size: 1Gi", "size: 1Gi, deletionPolicy: Delete"));
 
         Outcome outcome = platform.act(fewer, new EnsembleStep.ScaleDown(new Observed.Replicas(3, "1"), 2, List.of(3)));
@@ -224,8 +227,8 @@ class KubernetesObjectsIT extends FormedEnsembleFixture {
                 .isNull();
     }
 
-    /** Another daemon, for which no object is in a drift conflict. */
-    private KubernetesPlatform another() {
+    /** Returns a second daemon's platform, which has recorded no drift conflicts. */
+    private KubernetesPlatform otherDaemon() {
         return new KubernetesPlatform(
                 cluster.client, cluster.cache, TestNamespace::ask, new Asked(), Clock.systemUTC());
     }
@@ -299,10 +302,10 @@ class KubernetesObjectsIT extends FormedEnsembleFixture {
     @Test
     void immutableFieldIsReportedAndLeftUnchanged() {
         Desired elsewhere = desired("kafka", SPEC.replace("size: 1Gi", "size: 1Gi, storageClassName: other"));
-        Observed seen = platform.observe(elsewhere, FORMED, ReadMode.CACHED);
+        Observed observation = platform.observe(elsewhere, FORMED, ReadMode.CACHED);
         String uid = statefulSet().getMetadata().getUid();
 
-        Outcome outcome = platform.act(elsewhere, TestNamespace.apply(elsewhere, seen));
+        Outcome outcome = platform.act(elsewhere, TestNamespace.apply(elsewhere, observation));
 
         assertThat(outcome).isInstanceOfSatisfying(Outcome.Blocked.class, blocked -> {
             assertThat(blocked.gate()).hasToString("immutable-field");
@@ -313,7 +316,7 @@ class KubernetesObjectsIT extends FormedEnsembleFixture {
     }
 
     @Test
-    void objectOfAnotherOwnerIsNotTakenOver() {
+    void foreignObjectIsNotTakenOver() {
         cluster.client
                 .services()
                 .inNamespace(cluster.namespace)
@@ -351,14 +354,14 @@ class KubernetesObjectsIT extends FormedEnsembleFixture {
     @Test
     void unusedConfigMapIsSurplusAndIsDeleted() {
         Desired other = desired("kafka", SPEC.replace("'2'", "'3'"));
-        Observed seen = TestNamespace.released(platform.observe(other, FORMED, ReadMode.CACHED));
-        assertThat(seen.objects().stream()
+        Observed observation = TestNamespace.released(platform.observe(other, FORMED, ReadMode.CACHED));
+        assertThat(observation.objects().stream()
                         .filter(object -> object.kind().equals("ConfigMap"))
                         .map(ObjectState::state))
                 .as("new, hence not drifted")
                 .containsExactly(State.MISSING, State.CURRENT);
-        assertThat(object(seen, "StatefulSet/kafka").state()).isEqualTo(State.OUTDATED);
-        platform.act(other, TestNamespace.apply(other, seen));
+        assertThat(object(observation, "StatefulSet/kafka").state()).isEqualTo(State.OUTDATED);
+        platform.act(other, TestNamespace.apply(other, observation));
         assertThat(states(platform.observe(other, FORMED, ReadMode.FRESH)))
                 .as("the pods still use the old one")
                 .doesNotContain(State.SURPLUS);

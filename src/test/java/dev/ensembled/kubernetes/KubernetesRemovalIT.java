@@ -40,7 +40,7 @@ class KubernetesRemovalIT extends StoreFixture {
     }
 
     @Test
-    void removedEnsembleIsDeletedAndItsClaimsStay() {
+    void removedEnsembleIsDeletedButKeepsItsPvcs() {
         String spec = SPEC.replace("voters: 3", "voters: 1") + "  deletionPolicy: Delete\n";
         store.accept(resource(spec), SYNCED);
         objects();
@@ -55,7 +55,7 @@ class KubernetesRemovalIT extends StoreFixture {
         assertThat(claims()).isEqualTo(1);
     }
 
-    /** As a daemon does that is killed while it restores a backup. */
+    /** Leaves a pod behind, like a daemon that is killed during a restore. */
     private void leaveFillingPod() {
         ObjectNames names = new ObjectNames(id);
         PodTemplateSpec template = new FreshObjects(cluster.client)
@@ -116,7 +116,7 @@ class KubernetesRemovalIT extends StoreFixture {
     }
 
     @Test
-    void ensembleDeletedByHandKeepsRunningWhileGitDefinesIt() {
+    void manuallyDeletedEnsembleKeepsRunningWhileGitDefinesIt() {
         store.accept(resource(SPEC + "  deletionPolicy: Delete\n"), SYNCED);
         objects();
 
@@ -129,7 +129,7 @@ class KubernetesRemovalIT extends StoreFixture {
     }
 
     @Test
-    void orphanDeletedByHandKeepsRunning() {
+    void manuallyDeletedOrphanKeepsRunning() {
         apply(SPEC);
         TestNamespace.await("it", () -> store.get(id).isPresent());
         objects();

@@ -37,7 +37,7 @@ import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Test;
 
-/** Ensembles of one: pods that do not start, volumes that grow, and the password. */
+/** Single-server ensembles: pods that do not start, volume expansion, and the super user's password. */
 class KubernetesSingleServerIT extends KubernetesFixture {
     @Test
     void missingImageIsPendingWithTheReason() {
@@ -69,7 +69,7 @@ class KubernetesSingleServerIT extends KubernetesFixture {
     }
 
     @Test
-    void volumesGrowAndTheSetIsRecreatedAroundItsPods() {
+    void volumesExpandAndTheStatefulSetIsRecreatedAroundItsPods() {
         String spec = "{version: 3.9.5, voters: 1, jvm: {heap: 64Mi}, storage: {size: 1Gi}}";
         Desired small = desired("growing", spec);
         apply(small);
@@ -170,7 +170,7 @@ class KubernetesSingleServerIT extends KubernetesFixture {
     }
 
     @Test
-    void idleServerLogsNothingAndOneWithAFullHeapSaysSo() throws Exception {
+    void idleServerLogsNothingAndAFullHeapIsReported() throws Exception {
         Desired small = desired("small", "{version: 3.9.5, voters: 1, jvm: {heap: 64Mi}, storage: {size: 1Gi}}");
         apply(small);
         permit(small, 1, StartPermit.BOOTSTRAP, small.membership());
@@ -179,7 +179,7 @@ class KubernetesSingleServerIT extends KubernetesFixture {
                 () -> member(small, 1).instance().filter(Instance::ready).isPresent());
         Instant quiet = Instant.now().plusSeconds(12);
 
-        // The kubelet probes it every four seconds, and this test all the time
+        // The kubelet probes the server every four seconds, and this test probes it continuously
         TestNamespace.await(
                 "some probes", () -> member(small, 1).serves() && Instant.now().isAfter(quiet));
         assertThat(cluster.client
@@ -235,14 +235,14 @@ class KubernetesSingleServerIT extends KubernetesFixture {
         both.forEach(this::apply);
         both.forEach(single -> permit(single, 1, StartPermit.BOOTSTRAP, single.membership()));
 
-        // A gauge that exists only while the server serves, and one of the JVM
+        // One gauge that exists only while the server is serving, and one JVM gauge
         both.forEach(single -> TestNamespace.await(
                 "metrics of " + single.id(),
                 () -> metrics(single).contains("\nznode_count ")
                         && metrics(single).contains("\njvm_memory_bytes_used{")));
     }
 
-    /** The answer to a scrape; empty while the server does not answer. */
+    /** Returns the response to a scrape; empty while the server does not respond. */
     private String metrics(Desired single) {
         String address = cluster.client
                 .pods()

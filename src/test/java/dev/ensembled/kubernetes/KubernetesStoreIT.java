@@ -31,13 +31,13 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Specs, sources, status and events of ensembles in the resources of a real cluster. */
+/** Stores specs, sources, status and Events in the custom resources of a real cluster. */
 @Tag("api-server")
 class KubernetesStoreIT extends StoreFixture {
     private static final RolloutStatus NOTHING_OUTDATED = new RolloutStatus(null, null, null, null, 0);
 
     @Test
-    void acceptedSpecIsReadBackAtOnceUnchanged() {
+    void acceptedSpecIsImmediatelyReadBackUnchanged() {
         store.accept(resource(SPEC), SYNCED);
 
         StoredEnsemble accepted = store.get(id).orElseThrow();
@@ -61,7 +61,7 @@ class KubernetesStoreIT extends StoreFixture {
     }
 
     @Test
-    void forbiddenChangeOfTheStoredSpecIsRefusedWithTheReason() {
+    void forbiddenSpecChangeIsRejectedWithTheReason() {
         String size = "  storage: {size: %s}\n";
         store.accept(resource(SPEC + size.formatted("2Gi")), SYNCED);
         report(sized("2Gi", null));
@@ -75,24 +75,24 @@ class KubernetesStoreIT extends StoreFixture {
     }
 
     @Test
-    void aGrowthMayBeRevertedAsLongAsSomeVolumeHasNotGrown() {
+    void expansionCanBeRevertedUntilEveryVolumeHasGrown() {
         String sizes = "  storage: {size: %s, log: {size: %s}}\n";
         store.accept(resource(SPEC + sizes.formatted("2Gi", "1Gi")), SYNCED);
         store.accept(resource(SPEC + sizes.formatted("4Gi", "3Gi")), SYNCED);
         report(sized("2Gi", "3Gi"));
 
-        // The volumes of the log have grown, so their size stays
+        // The log volumes have been expanded, so their size cannot be reverted
         assertThatThrownBy(() -> store.accept(resource(SPEC + sizes.formatted("2Gi", "1Gi")), SYNCED))
                 .isInstanceOf(SpecRefusedException.class)
                 .hasMessageContaining("spec.storage.log.size")
                 .hasMessageContaining("volumes cannot shrink");
         store.accept(resource(SPEC + sizes.formatted("2Gi", "3Gi")), SYNCED);
         assertThat(store.get(id).orElseThrow().spec().storage().size()).isEqualTo("2Gi");
-        // And no volume becomes smaller than the smallest existing one
+        // And no volume may become smaller than the smallest existing one
         assertThatThrownBy(() -> store.accept(resource(SPEC + sizes.formatted("1Gi", "3Gi")), SYNCED))
                 .isInstanceOf(SpecRefusedException.class)
                 .hasMessageContaining("volumes cannot shrink");
-        // Nor by an omitted size whose default is smaller
+        // Not even by omitting a size whose default is smaller
         store.accept(resource(SPEC + sizes.formatted("20Gi", "3Gi")), SYNCED);
         report(sized("20Gi", "3Gi"));
         assertThatThrownBy(() -> store.accept(resource(SPEC + "  storage: {log: {size: 3Gi}}\n"), SYNCED))
@@ -101,7 +101,7 @@ class KubernetesStoreIT extends StoreFixture {
     }
 
     @Test
-    void commitWithTheSameSpecIsNoNewGeneration() {
+    void commitWithTheSameSpecKeepsTheGeneration() {
         store.accept(resource(SPEC), SYNCED);
 
         store.accept(resource(SPEC), new SourceStatus("def456", "prod/kafka.yaml", "Synced", null));
@@ -111,7 +111,7 @@ class KubernetesStoreIT extends StoreFixture {
     }
 
     @Test
-    void aFieldThatLeavesTheFileLeavesTheResource() {
+    void fieldRemovedFromTheFileIsRemovedFromTheResource() {
         store.accept(resource(SPEC), SYNCED);
 
         store.accept(resource(SPEC.replace("  config: {tickTime: 1500}\n", "")), SYNCED);
@@ -152,7 +152,7 @@ class KubernetesStoreIT extends StoreFixture {
     }
 
     @Test
-    void theStatusIsReadBackAtOnceAndWrittenOnlyWhenItDiffers() {
+    void statusIsImmediatelyReadBackAndWrittenOnlyWhenItDiffers() {
         store.accept(resource(SPEC), SYNCED);
         EnsembleStatus rolling =
                 status(new RolloutStatus("restart member 1", null, "config", "2026-01-01T00:00:00Z", 2));
@@ -171,7 +171,7 @@ class KubernetesStoreIT extends StoreFixture {
         assertThat(store.get(id).orElseThrow().generation()).isEqualTo(1);
     }
 
-    /** What was pruned is remembered in full, which must not happen for every ensemble of a fleet. */
+    /** A pruned status is kept in memory in full, which must not happen for every ensemble in a fleet. */
     @Test
     void statusThatIsStoredCompletelyDoesNotCountAsPruned() {
         store.accept(resource(SPEC), SYNCED);
@@ -201,7 +201,7 @@ class KubernetesStoreIT extends StoreFixture {
     }
 
     @Test
-    void theStatusIsNotWrittenToAnotherResourceOfThatName() {
+    void statusIsNotWrittenToARecreatedResource() {
         store.accept(resource(SPEC), SYNCED);
         EnsembleStatus ours = status(NOTHING_OUTDATED);
         report(ours);
@@ -218,7 +218,7 @@ class KubernetesStoreIT extends StoreFixture {
     }
 
     @Test
-    void theStatusIsWrittenAlthoughAPersonHasJustMadeARequest() {
+    void statusIsWrittenDespiteAConcurrentUserRequest() {
         store.accept(resource(SPEC), SYNCED);
         for (int i = 0; i < 10; i++) {
             patch("{\"metadata\":{\"annotations\":{\"ensembled.dev/paused\":\"" + i + "\"}}}");
@@ -229,7 +229,7 @@ class KubernetesStoreIT extends StoreFixture {
     }
 
     @Test
-    void aChangeThatWasDecidedOnAnOlderCommitIsRefused() {
+    void changeBasedOnAnOlderCommitIsRejected() {
         String delete = SPEC + "  deletionPolicy: Delete\n";
         store.accept(resource(delete), SYNCED);
         TestNamespace.await("the list to have it", () -> storedIds().contains(id));
@@ -289,7 +289,7 @@ class KubernetesStoreIT extends StoreFixture {
     }
 
     @Test
-    void resourceBeyondTheInstallationPolicyIsLeftAloneWithReason() {
+    void resourceThatViolatesThePolicyIsLeftAloneWithTheReason() {
         apply(SPEC + "  podTemplate: {spec: {volumes: [{name: x, hostPath: {path: /}}]}}\n");
 
         TestNamespace.await("its condition", () -> live().toString().contains("InvalidSpec"));
@@ -299,7 +299,7 @@ class KubernetesStoreIT extends StoreFixture {
     }
 
     @Test
-    void resourceWithFormerNamesMeansWhatItMeant() {
+    void resourceWithOldFieldNamesKeepsItsMeaning() {
         apply(
                 "  {version: 3.9.5, voters: 3, deletion: Delete, storage: {deletion: Delete}, rollout: {memberTimeout: 9m}}\n");
 
@@ -310,7 +310,7 @@ class KubernetesStoreIT extends StoreFixture {
         assertThat(spec.storage().deletionPolicy()).isEqualTo(DeletionPolicy.Delete);
         assertThat(spec.rollout().progressDeadline()).isEqualTo(Duration.ofMinutes(9));
 
-        // When a file decides otherwise, then the former names are gone
+        // When a spec from Git replaces it, then the old field names are gone
         store.accept(resource(SPEC), SYNCED);
 
         assertThat(store.get(id).orElseThrow().spec()).isEqualTo(resource(SPEC).getSpec());
@@ -354,7 +354,7 @@ class KubernetesStoreIT extends StoreFixture {
     }
 
     @Test
-    void aResourceOfAnotherToolIsAnEnsembleWithoutSource() {
+    void resourceFromAnotherToolHasNoSource() {
         apply(SPEC);
 
         TestNamespace.await("it", () -> store.get(id).isPresent());
@@ -363,7 +363,7 @@ class KubernetesStoreIT extends StoreFixture {
     }
 
     @Test
-    void requestAppliedFromAFileIsIgnoredUntilAPersonMakesIt() {
+    void requestAppliedFromAFileIsIgnoredUntilAUserMakesIt() {
         ZooKeeperEnsemble resource = resource(SPEC);
         resource.getMetadata().setAnnotations(Map.of("ensembled.dev/approve", "1"));
         store.accept(resource, SYNCED);

@@ -19,7 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The PodMonitor that we ship finds the pods that we render, at the port of their metrics. */
+/** Checks that the PodMonitor that we ship finds the rendered pods and their metrics port. */
 class MetricsDiscoveryTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Path K8S = Path.of("../k8s");
@@ -39,7 +39,7 @@ class MetricsDiscoveryTest {
     }
 
     @Test
-    void serversWithoutMetricsAndSidecarsAreNoTargets() throws IOException {
+    void sidecarsAndServersWithoutMetricsAreNotScraped() throws IOException {
         String sidecar = "\"podTemplate\": {\"spec\": {\"containers\": [{\"name\": \"exporter\", \"image\": \"x\","
                 + " \"ports\": [{\"name\": \"metrics\", \"containerPort\": 9141}]}]}}";
 
@@ -48,7 +48,7 @@ class MetricsDiscoveryTest {
     }
 
     @Test
-    void seriesCarryTheEnsembleUnderTheLabelsOfTheDaemon() throws IOException {
+    void seriesUseTheSameEnsembleLabelsAsTheDaemon() throws IOException {
         PodTemplateSpec pod = pod("\"metrics\": {}");
         JsonNode ofNamespace = endpoint.at("/relabelings/1");
         JsonNode ofEnsemble = endpoint.at("/relabelings/2");
@@ -56,7 +56,7 @@ class MetricsDiscoveryTest {
         assertThat(ofNamespace.path("targetLabel").asText()).isEqualTo("ensemble_namespace");
         assertThat(ofNamespace.at("/sourceLabels/0").asText()).isEqualTo("__meta_kubernetes_namespace");
         assertThat(ofEnsemble.path("targetLabel").asText()).isEqualTo("ensemble");
-        // Prometheus replaces what a label name cannot have by underscores
+        // Prometheus replaces invalid characters in a label name with underscores
         String label = pod.getMetadata().getLabels().entrySet().stream()
                 .filter(each -> ("__meta_kubernetes_pod_label_" + each.getKey().replaceAll("[^A-Za-z0-9]", "_"))
                         .equals(ofEnsemble.at("/sourceLabels/0").asText()))
@@ -75,7 +75,9 @@ class MetricsDiscoveryTest {
                 .contains("service-monitor.yaml", "pod-monitor.yaml");
     }
 
-    /** The ports that the operator's rule for the name of the port, and ours for the container, keep. */
+    /**
+     * Returns the ports that pass both the Prometheus operator's rule for the port name and our rule for the container.
+     */
     private List<Integer> targets(PodTemplateSpec pod) {
         JsonNode keep = endpoint.at("/relabelings/0");
         assertThat(keep.path("action").asText()).isEqualTo("keep");

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The daemon's cycles with a Role that lacks some rights, until a person gives them. */
+/** Runs the daemon's cycles with a Role that lacks some RBAC permissions, until the test grants them. */
 @Tag("api-server")
 class MissingRightsIT extends StoreFixture {
     private static final Set<String> MISSING = Set.of("secrets", "controllerrevisions");
@@ -57,7 +57,7 @@ class MissingRightsIT extends StoreFixture {
     private Driver driver;
 
     @BeforeAll
-    void runWithoutTheMissingRights() throws Exception {
+    void startWithALimitedRole() throws Exception {
         role = cluster.client
                 .getKubernetesSerialization()
                 .unmarshal(Files.readString(Path.of("../k8s/rights/role.yaml")), Role.class);
@@ -122,18 +122,18 @@ class MissingRightsIT extends StoreFixture {
     }
 
     @AfterAll
-    void end() {
+    void stopDriver() {
         driver.close();
         cache.close();
         limited.close();
     }
 
     @Test
-    void missingRightIsReportedOnTheResourceAndUsedWithoutARestartOnceItIsGiven() {
+    void missingPermissionIsReportedAndTakesEffectOnceGranted() {
         // When an ensemble is created whose Secret the Role does not include
         store.accept(resource(SPEC), SYNCED);
 
-        // Then its status names the right
+        // Then its status names the missing permission
         await(status -> status.rollout() != null
                 && "refused-by-api".equals(status.rollout().gate()));
         assertThat(status().condition("Ready").orElseThrow().message())
@@ -143,17 +143,17 @@ class MissingRightsIT extends StoreFixture {
         TestNamespace.await("the event, which follows the status", () -> events(uid).stream()
                 .anyMatch(event -> event.getMessage().startsWith("refused-by-api: read a Secret")));
 
-        // And the failures after it write nothing
+        // And repeated failures write nothing
         assertThat(live().getMetadata().getResourceVersion()).isEqualTo(version);
 
-        // When the right is given, then the daemon goes on, and the report ends
-        give("", "secrets", "get", "create", "patch");
+        // When the permission is granted, then the daemon continues, and the report is cleared
+        grant("", "secrets", "get", "create", "patch");
         await(status -> !"refused-by-api".equals(status.rollout().gate()));
     }
 
     @Test
-    void revisionsAreComparedOnceTheRightToReadThemIsGiven() {
-        // Given a pod of a revision that has the same template as the wanted one, and that may not be read
+    void revisionsAreComparedOnceTheyMayBeRead() {
+        // Given a pod whose revision has the desired template, but may not be read
         for (String name : List.of("former", "wanted")) {
             cluster.client
                     .resource(new ControllerRevisionBuilder()
@@ -176,7 +176,7 @@ class MissingRightsIT extends StoreFixture {
         RevisionNames revisions = new RevisionNames(limited, clock);
         assertThat(revisions.unified(cluster.namespace, members, wanted)).isEqualTo(members);
 
-        give("apps", "controllerrevisions", "get");
+        grant("apps", "controllerrevisions", "get");
 
         TestNamespace.await("the revisions to be compared", () -> {
             clock.advance(Duration.ofMinutes(1));
@@ -185,7 +185,7 @@ class MissingRightsIT extends StoreFixture {
     }
 
     @Test
-    void backupNamesTheRightThatItNeedsBeforeItBegins() {
+    void backupReportsItsMissingPermissionBeforeItStarts() {
         EnsembleData data = new KubernetesData(limited);
         Desired desired = Desired.of(id, resource(SPEC).getSpec(), 1);
 
@@ -193,7 +193,7 @@ class MissingRightsIT extends StoreFixture {
                 .hasMessageContaining("cannot get pods/exec in the namespace " + cluster.namespace);
     }
 
-    private void give(String group, String resource, String... verbs) {
+    private void grant(String group, String resource, String... verbs) {
         cluster.client
                 .rbac()
                 .roles()

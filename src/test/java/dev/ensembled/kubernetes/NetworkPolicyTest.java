@@ -74,9 +74,9 @@ class NetworkPolicyTest {
         assertThat(reaches(client, labels)).isTrue();
         assertThat(reaches(ClientTls.DEFAULT_PORT, labels)).isTrue();
         assertThat(reaches(SnapshotRequest.DEFAULT_PORT, labels)).isTrue();
-        // And so are the servers of an ensemble that is going to be adopted
+        // And so are the servers of an ensemble that is about to be adopted
         assertThat(reaches(client, Map.of("app", "zk"))).isTrue();
-        // And no other ports of these pods, nor these ports of other pods
+        // But not other ports on these pods, or these ports on other pods
         assertThat(reaches(2888, labels)).isFalse();
         assertThat(reaches(SnapshotRequest.DEFAULT_PORT, Map.of("app.kubernetes.io/name", "zookeeper")))
                 .isFalse();
@@ -107,7 +107,7 @@ class NetworkPolicyTest {
     }
 
     @Test
-    void metricsAreOpenedToNamespacesOfTheirOwnLabel() throws IOException {
+    void metricsAreOpenToNamespacesWithADedicatedLabel() throws IOException {
         Path directory = K8S.resolve("components/metrics");
         JsonNode component =
                 YAML.readTree(directory.resolve("kustomization.yaml").toFile());
@@ -127,9 +127,9 @@ class NetworkPolicyTest {
                 .isEqualTo(service.at("/spec/ports/0/name").asText());
     }
 
-    /** The port for webhooks is reachable through its own Service only, and nothing else is through this Service. */
+    /** The webhook port is reachable only through its own Service, and that Service exposes nothing else. */
     @Test
-    void webhooksHaveAPortAServiceAndARuleOfTheirOwn() throws IOException {
+    void webhooksHaveTheirOwnPortServiceAndRule() throws IOException {
         Path directory = K8S.resolve("components/webhooks");
         JsonNode component =
                 YAML.readTree(directory.resolve("kustomization.yaml").toFile());
@@ -160,7 +160,7 @@ class NetworkPolicyTest {
                 .anyMatch(rule -> selects(rule, labels));
     }
 
-    /** In any namespace. */
+    /** Whether the rule selects pods with these labels in any namespace. */
     private static boolean selects(NetworkPolicyEgressRule rule, Map<String, String> labels) {
         return rule.getTo().isEmpty()
                 || rule.getTo().stream()

@@ -6,7 +6,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** An admission policy that refuses one kind of request in a namespace, until it is closed. */
+/** An admission policy that rejects one kind of request in a namespace until it is closed. */
 final class RefusingPolicy implements AutoCloseable {
     private static final String MESSAGE = "not during the sale";
 
@@ -42,9 +42,9 @@ final class RefusingPolicy implements AutoCloseable {
     private final Runnable dryRun;
 
     /**
-     * Refuses requests, and returns when the API server does so.
+     * Installs the policy, and waits until the API server enforces it.
      *
-     * @param dryRun a request that is refused, without an effect otherwise
+     * @param dryRun a request without side effects that the policy rejects
      */
     RefusingPolicy(TestNamespace cluster, String operation, String resource, Runnable dryRun) {
         this.cluster = cluster;
@@ -66,7 +66,7 @@ final class RefusingPolicy implements AutoCloseable {
         }
     }
 
-    /** The message with which the API server refuses. */
+    /** Returns the message with which the API server rejects requests. */
     String message() {
         return MESSAGE;
     }
@@ -80,7 +80,7 @@ final class RefusingPolicy implements AutoCloseable {
         }
     }
 
-    /** The API server goes on refusing for a moment, which the next test would see. */
+    /** Waits until the API server stops enforcing the policy, so that the next test is not affected. */
     @Override
     public void close() {
         cluster.client.raw(PATH + "ybindings/" + name, "DELETE", null);

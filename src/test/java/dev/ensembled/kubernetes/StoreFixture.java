@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInstance;
 
-/** The store of a real cluster, in which each test has its own ensemble; its servers need not run. */
+/** A store in a real cluster. Each test has its own ensemble, whose servers need not run. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class StoreFixture {
     static final SourceStatus SYNCED = new SourceStatus(
@@ -61,7 +61,7 @@ abstract class StoreFixture {
     }
 
     @AfterAll
-    void leave() {
+    void tearDown() {
         lifecycle.close();
         cluster.close();
     }
@@ -85,7 +85,7 @@ abstract class StoreFixture {
                 cluster.client, cluster.cache, TestNamespace::ask, new Asked(), Clock.systemUTC());
     }
 
-    /** Creates the objects of the ensemble, as the rollout would. */
+    /** Creates the ensemble's objects, as the rollout would. */
     void objects() {
         StoredEnsemble accepted = store.get(id).orElseThrow();
         Desired desired = Desired.of(id, accepted.spec(), accepted.generation());

@@ -28,15 +28,15 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 
-/** A namespace for tests in the cluster of KUBECONFIG, which enforces the restricted Pod Security Standard. */
+/** A test namespace in the KUBECONFIG cluster. The namespace enforces the restricted Pod Security Standard. */
 final class TestNamespace implements AutoCloseable {
     /**
-     * Far longer than any wait takes: a wait that times out means that the state is never reached, and not that a machine
-     * is slow.
+     * Far longer than any wait takes, so that a timeout means that the state is never reached, not that the machine is
+     * slow.
      */
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    private static final Path DEFINITION = Path.of("../k8s/base/crd.yaml");
+    private static final Path CRD = Path.of("../k8s/base/crd.yaml");
 
     private static final ServerProbe PROBE = new ServerProbe(Clock.systemUTC());
 
@@ -45,7 +45,7 @@ final class TestNamespace implements AutoCloseable {
     final ClusterCache cache = new ClusterCache(client, Set.of(namespace));
 
     TestNamespace() {
-        try (InputStream definition = Files.newInputStream(DEFINITION)) {
+        try (InputStream definition = Files.newInputStream(CRD)) {
             client.load(definition)
                     .items()
                     .forEach(item -> client.resource(item).forceConflicts().serverSideApply());
@@ -66,7 +66,7 @@ final class TestNamespace implements AutoCloseable {
     @Override
     public void close() {
         cache.close();
-        // No controller that would remove finalizers is left, and a namespace is not deleted before they are removed.
+        // No controller is left to remove the finalizers, and they would block the deletion of the namespace.
         client.genericKubernetesResources(ClusterCache.RESOURCE)
                 .inNamespace(namespace)
                 .resources()
@@ -81,23 +81,23 @@ final class TestNamespace implements AutoCloseable {
     }
 
     /** The step that brings every object to its desired state. */
-    static EnsembleStep.Apply apply(Desired desired, Observed seen) {
+    static EnsembleStep.Apply apply(Desired desired, Observed observed) {
         return new EnsembleStep.Apply(
-                released(seen).objects(),
-                Situation.of(desired, seen, Instant.now()).replicas(),
+                released(observed).objects(),
+                Situation.of(desired, observed, Instant.now()).replicas(),
                 1,
                 true);
     }
 
-    /** The observation with the objects as a release compares them. */
-    static Observed released(Observed seen) {
-        return seen.revisions()
+    /** Returns the observation with the object states that a release would use. */
+    static Observed released(Observed observed) {
+        return observed.revisions()
                 .unreleased()
-                .map(unreleased -> seen.withObjects(unreleased.objects()))
-                .orElse(seen);
+                .map(unreleased -> observed.withObjects(unreleased.objects()))
+                .orElse(observed);
     }
 
-    /** What the servers report. */
+    /** Probes the servers. */
     static Map<Integer, Server> ask(Map<Integer, HostPort> addresses) {
         return PROBE.askAll(addresses);
     }

@@ -16,11 +16,11 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The watches of the cache, over connections that neither carry anything nor end. */
+/** The cache's watches, over connections that silently stop carrying data. */
 @Tag("api-server")
 @Tag("long")
 class VanishedApiServerIT {
-    private static final String RIGHTS =
+    private static final String RBAC =
             """
             apiVersion: rbac.authorization.k8s.io/v1
             kind: Role
@@ -34,7 +34,9 @@ class VanishedApiServerIT {
             subjects: [{kind: ServiceAccount, name: ensembled}]
             """;
 
-    /** The client renews a watch by itself after 5 minutes at the earliest, which is later than any wait here ends. */
+    /**
+     * The client renews a watch by itself after 5 minutes at the earliest, which is longer than any wait in this test.
+     */
     @Test
     void watchesAreKeptWhileTheApiServerAnswersAndRenewedWhenItHasVanished() {
         try (TestNamespace cluster = new TestNamespace();
@@ -42,12 +44,12 @@ class VanishedApiServerIT {
                 ApiLink link = new ApiLink(api);
                 KubernetesClient client = KubernetesClients.of(link.config());
                 ClusterCache cache = new ClusterCache(client, Set.of(cluster.namespace))) {
-            cluster.client.resourceList(RIGHTS).inNamespace(cluster.namespace).create();
+            cluster.client.resourceList(RBAC).inNamespace(cluster.namespace).create();
             cache.start();
             TestNamespace.await("all to be watched", cache::healthy);
             ObjectNames names = new ObjectNames(new EnsembleId(cluster.namespace, "kafka"));
 
-            // When nothing changes for the time of three pings, then the same watches deliver the next change
+            // When nothing changes for three ping intervals, then the same watches deliver the next change
             int connections = link.connections();
             await().during(Duration.ofSeconds(35)).atMost(Duration.ofMinutes(1)).until(cache::healthy);
             create(cluster, names, "first");

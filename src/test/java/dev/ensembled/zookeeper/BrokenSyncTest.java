@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A server whose synchronization failed and which leads next, as after a full disk: it keeps reporting the mode of that
- * synchronization for as long as it leads.
+ * A server whose sync failed, for example on a full disk, and that then becomes the leader. It keeps reporting the
+ * failed sync's mode for as long as it leads.
  */
 @Tag("long")
 @Timeout(120)
@@ -42,7 +42,7 @@ class BrokenSyncTest {
         letMemberThreeLead();
     }
 
-    /** No write exists yet, so that the highest id is elected if all take part. */
+    /** Nothing has been written yet, so the highest id wins an election in which all servers take part. */
     private void letMemberThreeLead() throws Exception {
         while (servers.leader() != 3) {
             int other = servers.leader();
@@ -55,11 +55,8 @@ class BrokenSyncTest {
         }
     }
 
-    /**
-     * How many synchronizations by a diff the leader has started; the next one starts only after the previous one has
-     * failed.
-     */
-    private long synchronisationsByTheLeader() throws Exception {
+    /** Returns how many diff syncs the leader has started. A new one starts only after the previous one has failed. */
+    private long leaderSyncCount() throws Exception {
         return FourLetterWords.ask(servers.address(3), "mntr", Duration.ofSeconds(2))
                 .lines()
                 .filter(line -> line.startsWith("zk_diff_count\t"))
@@ -69,29 +66,29 @@ class BrokenSyncTest {
     }
 
     @AfterEach
-    void endEveryServer() {
+    void stopServers() {
         servers.close();
     }
 
     @Test
     void leaderWithAStaleSyncModeServesAndIsReady() throws Exception {
-        // Given that member 2 cannot store the epoch that it follows, and so never completes its synchronization
-        Path inTheWay = servers.data(2).resolve("version-2").resolve("currentEpoch.tmp");
+        // Given that member 2 cannot store its current epoch, and so never completes its sync
+        Path obstacle = servers.data(2).resolve("version-2").resolve("currentEpoch.tmp");
         servers.kill(2);
-        Files.createDirectory(inTheWay);
-        long before = synchronisationsByTheLeader();
+        Files.createDirectory(obstacle);
+        long before = leaderSyncCount();
         servers.run(2);
-        Polling.within(Duration.ofMinutes(2)).until(() -> synchronisationsByTheLeader() >= before + 2);
+        Polling.within(Duration.ofMinutes(2)).until(() -> leaderSyncCount() >= before + 2);
 
         // When the leader is down for good, and member 2 can be elected
         servers.kill(3);
         try (ServerSocket occupied =
                 new ServerSocket(servers.endpoint(3).quorumPort(), 1, InetAddress.getLoopbackAddress())) {
             assertThat(occupied.isBound()).isTrue();
-            Files.delete(inTheWay);
+            Files.delete(obstacle);
             Server.Serving leader = servers.await(2, server -> server.serving().isPresent());
 
-            // Then it leads, and still reports that synchronization
+            // Then it leads, and still reports the failed sync's mode
             assertThat(FourLetterWords.ask(servers.address(2), "mntr", Duration.ofSeconds(2)))
                     .contains(STALE);
             assertThat(leader.role()).isEqualTo(Role.LEADER);

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Clients with certificates at the TLS port of a real server, configured as by {@code spec.tls.client}. */
+/** Clients with certificates on a real server's TLS port, configured as {@code spec.tls.client} would. */
 @Timeout(180)
 @Tag("integration")
 class CertificateLoginTest {
@@ -67,7 +67,7 @@ class CertificateLoginTest {
     }
 
     @AfterEach
-    void endEveryServer() {
+    void stopServers() {
         servers.close();
     }
 
@@ -75,7 +75,7 @@ class CertificateLoginTest {
         return Files.writeString(dir.resolve(name + ".pem"), TestAuthority.keyStore(secret));
     }
 
-    /** Waits longer than ensembled does: the first handshake with a server takes long on a busy machine. */
+    /** Waits longer than ensembled does, because the first handshake with a server is slow on a busy machine. */
     private ZooKeeper client(String subject) throws Exception {
         return SecureClient.connect(
                 "127.0.0.1:" + PORT,
@@ -86,7 +86,7 @@ class CertificateLoginTest {
     @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"need", "want"})
-    void aclForTheSubjectOfACertificateIsObeyed(String authentication) throws Exception {
+    void aclForACertificateSubjectIsEnforced(String authentication) throws Exception {
         servers.set("ssl.clientAuth", authentication);
         servers.found(Membership.ofMajority(0, Set.of(1), Set.of()));
 
@@ -97,7 +97,7 @@ class CertificateLoginTest {
 
             assertThat(kafka.getData("/kafka", false, null)).isEmpty();
             assertThatExceptionOfType(NoAuthException.class).isThrownBy(() -> solr.getData("/kafka", false, null));
-            // The root is closed to all others, and ensembled is not stopped
+            // The root is restricted to one client, but that does not stop ensembled
             kafka.setACL("/", AclParser.parse("x509:CN=kafka:cdrwa"), -1);
             assertThatExceptionOfType(NoAuthException.class).isThrownBy(() -> solr.getChildren("/", false));
         } finally {
@@ -108,7 +108,7 @@ class CertificateLoginTest {
     }
 
     @Test
-    void ensembledLogsInByTheCertificateOfTheServersWhereThatIsRequired() throws Exception {
+    void ensembledAuthenticatesWithTheServerCertificateIfRequired() throws Exception {
         servers.set("enforce.auth.enabled", "true");
         servers.set("enforce.auth.schemes", "x509");
         servers.found(Membership.ofMajority(0, Set.of(1), Set.of()));
@@ -121,7 +121,7 @@ class CertificateLoginTest {
 
     @Tag("long")
     @Test
-    void ensembledLogsInBySaslAtBothPorts() throws Exception {
+    void ensembledAuthenticatesWithSaslOnBothPorts() throws Exception {
         Path users = Files.writeString(
                 dir.resolve("users.jaas"),
                 "Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_ensembled=\""
@@ -138,7 +138,7 @@ class CertificateLoginTest {
         assertThat(test(secure(Optional.empty()))).isEqualTo(new Outcome.Applied());
     }
 
-    /** The default of a server depends on its version, and so does that of the client library. */
+    /** The default protocol depends on the version, for both the server and the client library. */
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
     void ensembledReadsAServerThatAcceptsOnlyOneProtocol(String protocol) throws Exception {

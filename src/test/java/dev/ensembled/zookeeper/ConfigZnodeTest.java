@@ -18,7 +18,7 @@ class ConfigZnodeTest {
             """;
 
     @Test
-    void firstMembershipMayBeWrittenInTwoWays() {
+    void initialMembershipMayBeSpelledDifferently() {
         assertThat(agree(SHORT + "version=0", LONG + "version=0")).isTrue();
         assertThat(agree(SHORT + "version=0", LONG.replace("server.2", "server.3") + "version=0"))
                 .isFalse();

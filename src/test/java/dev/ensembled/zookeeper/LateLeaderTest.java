@@ -41,7 +41,7 @@ class LateLeaderTest {
             int leader = servers.leader();
             List<Integer> others = List.of(leader % 3 + 1, (leader + 1) % 3 + 1);
 
-            // The election uses connections that exist already, so only the new one to the leader's quorum port is
+            // The election uses existing connections, so only the new connection to the leader's quorum port is
             // refused.
             for (int id : others) {
                 servers.resolves(id, LOOPBACK, NOBODY_LISTENS);

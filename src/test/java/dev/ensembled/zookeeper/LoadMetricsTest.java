@@ -7,7 +7,7 @@ import dev.ensembled.reconciler.observed.Load.Total;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The lines are those of real servers, with the default metrics provider and with the one for Prometheus. */
+/** The lines come from real servers, with the default metrics provider and with the Prometheus provider. */
 class LoadMetricsTest {
     @ParameterizedTest
     @ValueSource(

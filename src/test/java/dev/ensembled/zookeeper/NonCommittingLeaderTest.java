@@ -20,16 +20,16 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * ZOOKEEPER-4708, reproduced: a leader whose own name resolves to another address than when it was started considers
- * itself to be handing off as soon as a reconfiguration names all members, and commits nothing any more. Its followers
- * see the same members as before, and keep following.
+ * Reproduces ZOOKEEPER-4708. If a leader's own name resolves to a different address than at startup, a reconfiguration
+ * that lists all members makes it believe that it is handing off, and it stops committing. Its followers see the same
+ * members as before, and keep following.
  */
 @Timeout(180)
 @Tag("integration")
 class NonCommittingLeaderTest {
     private static final Membership THREE = Membership.ofMajority(0, Set.of(1, 2, 3), Set.of());
     private static final EnsembleId ID = new EnsembleId("streaming", "kafka");
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir
     Path dir;
@@ -47,22 +47,22 @@ class NonCommittingLeaderTest {
     }
 
     @AfterEach
-    void endEveryServer() {
+    void stopServers() {
         servers.close();
     }
 
     @Test
     void nonCommittingLeaderIsDetectedByAWriteOnly() throws Exception {
-        // Given a leader whose name has another address, which commits after a change that names only some members
+        // Given a leader whose name resolves to a new address, and that still commits after an incremental change
         servers.believesToBeAt(leader, "127.0.0.2");
         reconfigure(new ReconfigRequest.Incremental(
                 List.of(MembershipText.line(THREE, other, servers::endpoint)), List.of()));
-        assertThat(write(PATIENCE)).isEqualTo(new Outcome.Applied());
+        assertThat(write(TIMEOUT)).isEqualTo(new Outcome.Applied());
 
-        // When a change names all members
+        // When a change lists all members
         reconfigure(new ReconfigRequest.Whole(MembershipText.lines(THREE, servers::endpoint)));
 
-        // Then, by their own reports, all servers are healthy
+        // Then all servers report that they are healthy
         Server.Serving leading = servers.serving(leader);
         assertThat(leading.role()).isEqualTo(Role.LEADER);
         assertThat(leading.syncedFollowers()).isEqualTo(2);
@@ -71,13 +71,13 @@ class NonCommittingLeaderTest {
                     .filter(it -> it.membership().equals(leading.membership()))
                     .isPresent());
         }
-        // And no write is answered
+        // But no write is answered
         assertThat(write(Duration.ofSeconds(3))).isInstanceOf(Outcome.SanityTestFailed.class);
-        // And not even the session of that test has moved its zxid, as it would with a leader that only refuses a write
-        Server.Serving mute = servers.serving(leader);
-        assertThat(mute.zxid()).isEqualTo(mute.configVersion());
+        // And not even the test's session has advanced the zxid, as it would if the leader only rejected the write
+        Server.Serving stuck = servers.serving(leader);
+        assertThat(stuck.zxid()).isEqualTo(stuck.configVersion());
 
-        // When it ends, then another one leads, which it follows after its restart
+        // When the leader is killed, then a new one is elected, and the old one follows it after a restart
         servers.kill(leader);
         assertThat(servers.leader()).isNotEqualTo(leader);
         servers.believesToBeAt(leader, "127.0.0.1");
@@ -86,11 +86,11 @@ class NonCommittingLeaderTest {
         servers.await(leader, server -> server.serving()
                 .filter(serving -> serving.role() == Role.FOLLOWER)
                 .isPresent());
-        assertThat(write(PATIENCE)).isEqualTo(new Outcome.Applied());
+        assertThat(write(TIMEOUT)).isEqualTo(new Outcome.Applied());
     }
 
     private void reconfigure(ReconfigRequest change) throws Exception {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         try (ServerSession session = ServerSession.open(servers.address(leader), List.of(RealServers.PASSWORD), end)) {
             session.reconfigure(change, servers.committed(leader).version());
         }

@@ -26,14 +26,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Every combination of server state, ZAB state and sync mode in the classes of ZooKeeper 3.9 and 3.8, as a real
- * QuorumPeer of each prints it; and how the probe and {@code ready.sh} interpret it.
+ * Checks how the probe and {@code ready.sh} interpret every combination of server state, ZAB state and sync mode, as a
+ * real QuorumPeer of ZooKeeper 3.9 and 3.8 prints it.
  */
 @Tag("integration")
 class PeerStateTest {
     private static final String SILENT = "This ZooKeeper instance is not currently serving requests\n";
 
-    /** One combination of the fields of a server. */
+    /** One combination of a server's fields. */
     private record Combination(String server, String zab, String sync) {
         boolean possible() {
             return !server.equals("LOOKING") || zab.equals("ELECTION");
@@ -43,7 +43,7 @@ class PeerStateTest {
             return possible() && zab.equals("BROADCAST");
         }
 
-        /** The role in its {@code zk_server_state} and {@code srvr}. */
+        /** Returns the role as {@code zk_server_state} and {@code srvr} report it. */
         String role() {
             return switch (server) {
                 case "LEADING" -> "leader";
@@ -68,7 +68,7 @@ class PeerStateTest {
     }
 
     @AfterAll
-    static void asBefore() {
+    static void restoreAdminServer() {
         System.clearProperty("zookeeper.admin.enableServer");
     }
 
@@ -85,10 +85,10 @@ class PeerStateTest {
         Class<?> sync = classes.loadClass(SyncMode.class.getName());
         Object real = peer.getConstructor().newInstance();
         List<Combination> combinations = new ArrayList<>();
-        for (Object one : server.getEnumConstants()) {
+        for (Object combination : server.getEnumConstants()) {
             for (Object other : zab.getEnumConstants()) {
                 for (Object third : sync.getEnumConstants()) {
-                    combinations.add(new Combination(one.toString(), other.toString(), third.toString()));
+                    combinations.add(new Combination(combination.toString(), other.toString(), third.toString()));
                 }
             }
         }
@@ -118,26 +118,26 @@ class PeerStateTest {
     @MethodSource("versions")
     void everyPrintedStateIsReadAsZooKeeperDefinesIt(Version version) {
         assertThat(version.combinations()).hasSize(64);
-        for (Combination one : version.combinations()) {
-            String text = version.prints().apply(one);
+        for (Combination combination : version.combinations()) {
+            String text = version.prints().apply(combination);
             Optional<PeerState> state = PeerState.of(text);
-            assertThat(state.isPresent()).as(text).isEqualTo(one.possible());
-            assertThat(state.filter(PeerState::broadcasts).isPresent()).as(text).isEqualTo(one.serves());
+            assertThat(state.isPresent()).as(text).isEqualTo(combination.possible());
+            assertThat(state.filter(PeerState::broadcasts).isPresent()).as(text).isEqualTo(combination.serves());
             assertThat(state.filter(it -> it.role().isEmpty()).isPresent())
                     .as(text)
-                    .isEqualTo(one.server().equals("LOOKING") && one.possible());
+                    .isEqualTo(combination.server().equals("LOOKING") && combination.possible());
         }
     }
 
     @ParameterizedTest
     @MethodSource("versions")
     void probeNeverMistakesAServingServerForAStoppedOne(Version version) {
-        for (Combination one : version.combinations()) {
-            String text = version.prints().apply(one);
-            String mntr = "zk_server_state\t" + one.role() + "\nzk_peer_state\t" + text + "\n";
-            Optional<Server> running = settled(mntr, "Mode: " + one.role() + "\n");
+        for (Combination combination : version.combinations()) {
+            String text = version.prints().apply(combination);
+            String mntr = "zk_server_state\t" + combination.role() + "\nzk_peer_state\t" + text + "\n";
+            Optional<Server> running = settled(mntr, "Mode: " + combination.role() + "\n");
             Optional<Server> silent = settled(mntr, SILENT);
-            if (one.serves()) {
+            if (combination.serves()) {
                 assertThat(running).as(text).isEmpty();
             } else {
                 assertThat(running).as(text).containsInstanceOf(Server.Unknown.class);
@@ -145,7 +145,9 @@ class PeerStateTest {
             assertThat(silent)
                     .as(text)
                     .containsInstanceOf(
-                            one.possible() && !one.serves() ? Server.NotServing.class : Server.Unknown.class);
+                            combination.possible() && !combination.serves()
+                                    ? Server.NotServing.class
+                                    : Server.Unknown.class);
         }
     }
 
@@ -156,15 +158,15 @@ class PeerStateTest {
     @ParameterizedTest
     @MethodSource("versions")
     void podIsReadyInExactlyTheSameStates(Version version) throws Exception {
-        for (Combination one : version.combinations()) {
-            String text = version.prints().apply(one);
+        for (Combination combination : version.combinations()) {
+            String text = version.prints().apply(combination);
             assertThat(ReadyScript.saysReady("zk_version\t3\nzk_peer_state\t" + text + "\n"))
                     .as(text)
-                    .isEqualTo(one.serves());
+                    .isEqualTo(combination.serves());
         }
     }
 
-    /** A server logs an error with a stack trace for each answer that it cannot send. */
+    /** A server logs an error with a stack trace for each response that it cannot send. */
     @Test
     void theProbeReadsTheWholeAnswer() throws Exception {
         assertThat(ReadyScript.saysReady("zk_peer_state\tleading - broadcast\n" + "zk_more\t1\n".repeat(500_000)))
@@ -172,7 +174,7 @@ class PeerStateTest {
     }
 
     @Test
-    void aServerThatIsSlowWithTheRestOfItsAnswerIsReady() throws Exception {
+    void serverWithASlowPartialResponseIsReady() throws Exception {
         assertThat(ReadyScript.saysReady("zk_peer_state\tleading - broadcast\nzk_more"))
                 .isTrue();
     }
@@ -186,7 +188,10 @@ class PeerStateTest {
         assertThat(ReadyScript.saysReady(SILENT)).isFalse();
     }
 
-    /** The classes of another version, before the ones on the class path; its dependencies are shared with the tests. */
+    /**
+     * Loads a different ZooKeeper version's classes ahead of those on the class path, and shares its dependencies with
+     * the tests.
+     */
     private static final class Older extends URLClassLoader {
         Older(Path jar) throws IOException {
             super(new URL[] {jar.toUri().toURL()}, PeerStateTest.class.getClassLoader());

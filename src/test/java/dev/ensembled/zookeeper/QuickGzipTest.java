@@ -15,7 +15,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class QuickGzipTest {
     private static final int MIB = 1024 * 1024;
 
-    /** Zeros right after the random part are stored, which shows the pause; the later ones are compressed again. */
+    /**
+     * The zeros right after the random part are stored uncompressed, which shows the pause. Later zeros are compressed
+     * again.
+     */
     @ParameterizedTest
     @ValueSource(ints = {60_001, 64 * 1024, MIB})
     void compressionPausesAfterDataThatDoesNotCompress(int perWrite) throws IOException {

@@ -22,14 +22,17 @@ import org.apache.zookeeper.server.quorum.flexible.QuorumVerifier;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The reconciler's quorum arithmetic against ZooKeeper's own, for random memberships and every set of their servers. */
+/**
+ * Compares the reconciler's quorum arithmetic with ZooKeeper's own, for random memberships and every subset of their
+ * servers.
+ */
 class QuorumArithmeticTest {
     private static final int MEMBERSHIPS = 1_000;
-    private static final int MOST_VOTERS = 9;
+    private static final int MAX_VOTERS = 9;
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void quorumArithmeticEqualsThatOfZooKeeper(boolean byGroups) throws Exception {
+    void quorumArithmeticMatchesZooKeeper(boolean byGroups) throws Exception {
         long seed = 20_260_101;
         Random random = new Random(seed);
         int formed = 0;
@@ -54,7 +57,7 @@ class QuorumArithmeticTest {
     }
 
     private static Membership membership(Random random, boolean byGroups) {
-        int voters = 1 + random.nextInt(MOST_VOTERS);
+        int voters = 1 + random.nextInt(MAX_VOTERS);
         int observers = random.nextInt(3);
         Set<Integer> voting = new HashSet<>();
         Set<Integer> observing = new HashSet<>();

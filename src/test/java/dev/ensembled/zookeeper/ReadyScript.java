@@ -10,11 +10,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The script of the readiness probe in a real bash, with another port than a pod's. */
+/** Runs the readiness probe's script in a real bash, against a different port than in a pod. */
 final class ReadyScript {
     private ReadyScript() {}
 
-    /** The script's result for a server with this answer. Without a line break at its end, the rest never comes. */
+    /**
+     * Returns the script's verdict for a server with this response. If the response has no final line break, the server
+     * hangs after sending it.
+     */
     static boolean saysReady(String mntr) throws Exception {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             CompletableFuture<Void> answered = CompletableFuture.runAsync(() -> answer(socket, mntr));
@@ -36,7 +39,7 @@ final class ReadyScript {
         }
     }
 
-    /** The script's result for the server at this port of loopback. */
+    /** Returns the script's verdict for the server on this loopback port. */
     static boolean saysReady(int port) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder("bash", "-s").redirectErrorStream(true);
         builder.environment().put("ENSEMBLED_CLIENT_PORT", Integer.toString(port));

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Real servers do what the table says; ModelConformanceTest holds the model of the simulation against the same table. */
+/**
+ * Checks real servers against the scenario table. ModelConformanceTest checks the simulation's model against the same
+ * table.
+ */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("integration")
 class RealConformanceTest {

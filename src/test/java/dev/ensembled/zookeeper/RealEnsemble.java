@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.apache.zookeeper.KeeperException;
 
-/** Real servers for the scenarios that they share with the model of the simulation. */
+/** Runs the scenarios that are shared with the simulation's model on real servers. */
 final class RealEnsemble implements EnsembleUnderTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
     /** An election on loopback takes less than a second; a slower one makes the check weaker, not wrong. */
@@ -117,7 +117,7 @@ final class RealEnsemble implements EnsembleUnderTest {
         boolean run(ServerSession session) throws KeeperException, IOException, InterruptedException;
     }
 
-    /** Returns false if the server grants no session, or if the session ends before it has answered. */
+    /** Returns false if the server grants no session, or if the session closes before the server responds. */
     private boolean inSession(int id, InSession action) {
         try (ServerSession session = ServerSession.open(
                 servers.address(id), List.of(RealServers.PASSWORD), System.nanoTime() + SESSION.toNanos())) {

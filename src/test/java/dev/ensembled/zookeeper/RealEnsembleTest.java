@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Probe and sanity test on two real servers, of which one is paused. */
+/** Runs the probe and the sanity test on two real servers, one of which is paused. */
 @Timeout(180)
 @Tag("integration")
 class RealEnsembleTest {
@@ -41,7 +41,7 @@ class RealEnsembleTest {
     }
 
     @AfterEach
-    void endEveryServer() throws IOException {
+    void stopServers() throws IOException {
         ensemble.close();
     }
 
@@ -53,12 +53,14 @@ class RealEnsembleTest {
         int paused = 2;
         assertThat(member(formed, paused).server().serving().orElseThrow().role())
                 .isEqualTo(Server.Role.OBSERVER);
-        long threads = threadsOfClients();
+        long threads = clientThreadCount();
         assertThat(sanity(address(formed, leader), address(formed, paused), Duration.ofMinutes(1)))
                 .isEqualTo(new Outcome.Applied());
         assertThat(sanity(address(formed, paused), address(formed, leader), Duration.ofMinutes(1)))
                 .isEqualTo(new Outcome.Applied());
-        await("no thread of a client is left").atMost(Duration.ofMinutes(1)).until(() -> threadsOfClients() <= threads);
+        await("no thread of a client is left")
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> clientThreadCount() <= threads);
         assertThat(member(formed, leader).server().serving().orElseThrow().settings())
                 .containsEntry("tickTime", "1000")
                 .containsEntry("syncLimit", "3")
@@ -80,7 +82,7 @@ class RealEnsembleTest {
                         "connecting to the writer " + address(formed, paused)
                                 + " failed: session not established before the deadline" + KeeperErrors.NO_SESSION));
 
-        // And a reader is named that fails at once, whatever time the writer took to connect
+        // And a reader that fails immediately is blamed, however long the writer took to connect
         HostPort unusable = new HostPort(
                 "127.0.0.1",
                 address(formed, paused).port(),
@@ -91,11 +93,13 @@ class RealEnsembleTest {
                     assertThat(unproven.refused()).isFalse();
                     assertThat(unproven.reason()).startsWith("connecting to the reader " + unusable + " failed: ");
                 });
-        await("no thread of a client is left").atMost(Duration.ofMinutes(1)).until(() -> threadsOfClients() <= threads);
+        await("no thread of a client is left")
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> clientThreadCount() <= threads);
     }
 
-    /** Other tests in this JVM have threads too. */
-    private static long threadsOfClients() {
+    /** Counts only ZooKeeper client threads, because other tests in this JVM have threads too. */
+    private static long clientThreadCount() {
         return Thread.getAllStackTraces().keySet().stream()
                 .map(Thread::getName)
                 .filter(name -> name.contains("-SendThread(") || name.endsWith("-EventThread"))

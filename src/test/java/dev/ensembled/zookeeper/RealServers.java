@@ -30,13 +30,13 @@ import java.util.stream.Stream;
 import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 
 /**
- * ZooKeeper servers as processes on loopback, without ensembled: a test defines the files with which each starts. Each
- * has a name, and its own hosts file for the addresses of the names. All of them end when this is closed.
+ * Runs ZooKeeper servers as processes on loopback, without ensembled; each test defines their files. Every server has a
+ * host name, and its own hosts file to resolve the names. Closing this object kills all servers.
  */
 final class RealServers implements AutoCloseable {
     static final String PASSWORD = "correct-horse";
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final int MOST = 9;
+    private static final int MAX_SERVERS = 9;
     private static final int OUTPUT_LINES = 40;
     private static final String CLASS_PATH =
             ServerClassPath.find().jars().stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
@@ -85,7 +85,7 @@ final class RealServers implements AutoCloseable {
         }
     }
 
-    /** Starts a server with an empty disk as an observer beside the members. */
+    /** Starts a server with an empty disk as an observer alongside the members. */
     void startAsLearner(int id, Membership members) throws IOException {
         List<String> lines = new ArrayList<>(MembershipText.lines(members, this::endpoint));
         lines.add(MembershipText.line(members, id, this::endpoint));
@@ -133,15 +133,18 @@ final class RealServers implements AutoCloseable {
         return "server-" + id + ".test";
     }
 
-    /** Makes a server resolve its own name to this address of loopback from its next lookup on. */
+    /** Makes a server resolve its own name to this loopback address, starting with its next lookup. */
     void believesToBeAt(int id, String address) throws IOException {
         resolves(id, address, "127.0.0.1");
     }
 
-    /** Makes a server resolve its own name and the names of its peers to these addresses of loopback from its next lookup on. */
+    /**
+     * Makes a server resolve its own name and its peers' names to these loopback addresses, starting with its next
+     * lookup.
+     */
     void resolves(int id, String own, String peers) throws IOException {
         List<String> hosts = new ArrayList<>();
-        for (int other = 1; other <= MOST; other++) {
+        for (int other = 1; other <= MAX_SERVERS; other++) {
             hosts.add((other == id ? own : peers) + " " + name(other));
         }
         Path next = home(id).resolve("hosts.new");
@@ -165,7 +168,7 @@ final class RealServers implements AutoCloseable {
         assertThat(kill.waitFor()).isZero();
     }
 
-    /** Deletes what is on the disk of a server that does not run. */
+    /** Deletes the files of a stopped server. */
     void wipe(int id) throws IOException {
         try (Stream<Path> files = Files.walk(home(id))) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
@@ -211,7 +214,7 @@ final class RealServers implements AutoCloseable {
         return probe.ask(address(id));
     }
 
-    /** The report of a server that serves; a probe may fail on a busy machine. */
+    /** Returns a serving server's state. Retries, because a probe may fail on a busy machine. */
     Server.Serving serving(int id) throws InterruptedException {
         return await(id, server -> server.serving().isPresent());
     }
@@ -221,7 +224,7 @@ final class RealServers implements AutoCloseable {
     }
 
     int leader() throws InterruptedException {
-        long end = System.nanoTime() + TIMEOUT.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             for (int id : processes.keySet()) {
                 if (probe(id)
@@ -231,31 +234,31 @@ final class RealServers implements AutoCloseable {
                     return id;
                 }
             }
-            assertThat(System.nanoTime()).as("time for a leader").isLessThan(end);
+            assertThat(System.nanoTime()).as("time for a leader").isLessThan(deadline);
             Thread.sleep(50);
         }
     }
 
-    /** Probes until the server is serving as expected; fails with the last answer. */
+    /** Probes until the server is serving as expected; fails with the last response. */
     Server.Serving await(int id, Predicate<Server> expected) throws InterruptedException {
         return until(id, expected).serving().orElseThrow();
     }
 
-    /** Probes until the server is as expected, serving or not; fails with the last answer. */
+    /** Probes until the server is as expected, serving or not; fails with the last response. */
     Server until(int id, Predicate<Server> expected) throws InterruptedException {
-        long end = System.nanoTime() + TIMEOUT.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         Server observed = probe(id);
         while (!expected.test(observed)) {
             assertThat(System.nanoTime())
                     .as("time for member %s, %s, which printed:\n%s", id, observed, output(id))
-                    .isLessThan(end);
+                    .isLessThan(deadline);
             Thread.sleep(50);
             observed = probe(id);
         }
         return observed;
     }
 
-    /** The end of what the server has printed. */
+    /** Returns the tail of the server's output. */
     private String output(int id) {
         try {
             List<String> lines = Files.readAllLines(log(id));

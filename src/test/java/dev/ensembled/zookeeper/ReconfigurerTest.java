@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Answers of real servers to reconfigurations; {@link RealConformanceTest} has what the servers do after them. */
+/** How real servers respond to reconfigurations. {@link RealConformanceTest} covers how they behave afterwards. */
 @Timeout(180)
 @Tag("integration")
 class ReconfigurerTest {
@@ -38,23 +38,23 @@ class ReconfigurerTest {
     }
 
     @AfterEach
-    void endEveryServer() {
+    void stopServers() {
         servers.close();
     }
 
     @Test
-    void refusedReconfigurationChangesNothingAndSaysWhatToDo() throws Exception {
+    void rejectedReconfigurationChangesNothingAndSaysWhatToDo() throws Exception {
         servers.found(Membership.ofMajority(0, Set.of(1), Set.of()));
         Membership now = servers.committed(1);
-        Membership wanted = now.with(2, false);
+        Membership desired = now.with(2, false);
 
-        // When the membership on which the decision was based is not the committed one any more
+        // When the membership that the decision was based on is no longer the committed one
         Membership stale = new Membership(now.version() - 1, now.voters(), Set.of(), Map.of(), Map.of());
-        assertThat(reconfigure(1, stale, wanted)).isInstanceOf(Outcome.Stale.class);
+        assertThat(reconfigure(1, stale, desired)).isInstanceOf(Outcome.Stale.class);
 
         // When no password is accepted
         for (List<String> passwords : List.of(List.of("wrong-one", "wrong-too"), List.<String>of())) {
-            assertThat(reconfigurer.reconfigure(servers.address(1), now, wanted, servers::endpoint, passwords))
+            assertThat(reconfigurer.reconfigure(servers.address(1), now, desired, servers::endpoint, passwords))
                     .isInstanceOfSatisfying(Outcome.Blocked.class, blocked -> {
                         assertThat(blocked.gate()).hasToString("reconfiguration");
                         assertThat(blocked.reason())
@@ -68,12 +68,16 @@ class ReconfigurerTest {
                 .isInstanceOfSatisfying(Outcome.Blocked.class, blocked -> assertThat(blocked.reason())
                         .contains("too few voters"));
 
-        // Then nothing has changed; and one correct password of two is enough
+        // Then nothing has changed; and one correct password out of two is enough
         assertThat(servers.committed(1)).isEqualTo(now);
         assertThat(reconfigurer.reconfigure(
-                        servers.address(1), now, wanted, servers::endpoint, List.of("wrong-one", RealServers.PASSWORD)))
+                        servers.address(1),
+                        now,
+                        desired,
+                        servers::endpoint,
+                        List.of("wrong-one", RealServers.PASSWORD)))
                 .isEqualTo(new Outcome.Applied());
-        assertThat(servers.committed(1).sameAs(wanted)).isTrue();
+        assertThat(servers.committed(1).sameAs(desired)).isTrue();
     }
 
     @Test
@@ -89,8 +93,8 @@ class ReconfigurerTest {
 
     @Tag("long")
     @Test
-    void votesAreCountedByGroupsAndByMajorityAgain() throws Exception {
-        // Given three groups of one, of which one has another weight
+    void hierarchicalQuorumCanShrinkAndReturnToMajority() throws Exception {
+        // Given three single-server groups, one of them with a different weight
         Membership groups = THREE.counting(Map.of(1, 1, 2, 2, 3, 3), Map.of(1, 2));
         servers.found(groups);
         int leader = servers.leader();

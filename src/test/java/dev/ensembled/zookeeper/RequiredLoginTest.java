@@ -31,13 +31,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The sanity test and reconfigurations on real servers that serve only clients with a login. */
+/** Runs the sanity test and reconfigurations on real servers that serve only authenticated clients. */
 @Timeout(180)
 @Tag("integration")
 class RequiredLoginTest {
     private static final EnsembleId ID = new EnsembleId("streaming", "kafka");
     private static final String ZNODE = "/ensembled/sanity/streaming.kafka";
-    /** With what has a meaning in the file that Java reads. */
+    /** A password with characters that are special in a JAAS file. */
     private static final String SECRET = "a\"b\\c ${d} ${{e}} ${";
 
     private static final String SASL_ONLY = "sessionRequireClientSASLAuth";
@@ -52,7 +52,7 @@ class RequiredLoginTest {
     @BeforeEach
     void prepare() throws Exception {
         servers = new RealServers(dir);
-        logins(RealServers.PASSWORD);
+        writeLogins(RealServers.PASSWORD);
         servers.option("-Djava.security.auth.login.config=" + dir.resolve("users.jaas"));
         servers.option(SaslUsers.DOLLAR);
         servers.set("authProvider.sasl", "org.apache.zookeeper.server.auth.SASLAuthenticationProvider");
@@ -60,12 +60,12 @@ class RequiredLoginTest {
     }
 
     @AfterEach
-    void endEveryServer() {
+    void stopServers() {
         servers.close();
     }
 
-    /** Writes the users that start.sh writes, for servers that start from now on. */
-    private void logins(String password) throws IOException {
+    /** Writes the JAAS file as start.sh would, for servers that start from now on. */
+    private void writeLogins(String password) throws IOException {
         Files.writeString(
                 dir.resolve("users.jaas"),
                 """
@@ -79,7 +79,7 @@ class RequiredLoginTest {
     }
 
     @Test
-    void ensembledLogsInBySaslWhereServersRequireIt() throws Exception {
+    void ensembledAuthenticatesWithSaslIfServersRequireIt() throws Exception {
         servers.set(SASL_ONLY, "true");
         servers.found(ONE);
 
@@ -93,7 +93,7 @@ class RequiredLoginTest {
                                 List.of(RealServers.PASSWORD)))
                 .isEqualTo(new Outcome.Applied());
 
-        // Other clients are served only if they log in, and may not write the znode of ensembled
+        // Other clients are served only if they authenticate, and may not write ensembled's znode
         String address = servers.address(1).toString();
         assertThatThrownBy(() -> SaslClient.login(address, "kafka", "wrong")).isInstanceOf(IOException.class);
         try (SaslClient kafka = SaslClient.login(address, "kafka", SECRET)) {
@@ -111,7 +111,7 @@ class RequiredLoginTest {
 
     @Test
     void aServerWhereUsersCannotLogInFailsTheSanityTest() throws Exception {
-        logins("another");
+        writeLogins("another");
         servers.found(ONE);
 
         assertThat(test(1, 1, RealServers.PASSWORD))
@@ -122,7 +122,7 @@ class RequiredLoginTest {
     @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"digest", "sasl", "sasl,digest", "ip"})
-    void ensembledLogsInByEachScheme(String schemes) throws Exception {
+    void ensembledAuthenticatesWithEachScheme(String schemes) throws Exception {
         servers.set("enforce.auth.enabled", "true");
         servers.set("enforce.auth.schemes", schemes);
         int adminPort = FreePorts.consecutive(1, "127.0.0.1");
@@ -142,7 +142,7 @@ class RequiredLoginTest {
         servers.set(SASL_ONLY, "true");
         servers.found(TWO);
         servers.kill(2);
-        logins("next");
+        writeLogins("next");
         servers.run(2);
         servers.await(2, server -> server.serving().isPresent());
 
@@ -179,7 +179,7 @@ class RequiredLoginTest {
 
         servers.run(1);
 
-        // It runs, and would serve within a second otherwise
+        // The server is running, and would otherwise serve within a second
         servers.until(1, Server::isNotServing);
         Thread.sleep(4_000);
         assertThat(servers.probe(1).isNotServing()).isTrue();

@@ -38,15 +38,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The sanity test and the probe on real servers whose users and limits allow clients little. */
+/** Runs the sanity test and the probe on real servers with restrictive ACLs and limits. */
 @Timeout(180)
 @Tag("integration")
 class SanityTestUnderRulesTest {
     private static final EnsembleId ID = new EnsembleId("streaming", "kafka");
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String ZNODE = "/ensembled/sanity/streaming.kafka";
     private static final Membership ONE = Membership.ofMajority(0, Set.of(1), Set.of());
-    private static final List<ACL> OF_A_TEAM =
+    private static final List<ACL> TEAM_ACL =
             Collections.singletonList(new ACL(Perms.ALL, new Id("digest", "team:somebodys-digest")));
 
     @TempDir
@@ -61,7 +61,7 @@ class SanityTestUnderRulesTest {
     }
 
     @AfterEach
-    void endEveryServer() throws InterruptedException {
+    void stopServers() throws InterruptedException {
         for (ZooKeeper client : clients) {
             client.close();
         }
@@ -69,7 +69,7 @@ class SanityTestUnderRulesTest {
     }
 
     @Test
-    void sanityTestPassesAnyAclAndClosesItsZnodeToOthers() throws Exception {
+    void sanityTestPassesUnderAnyAclAndRestrictsItsZnode() throws Exception {
         // Given a znode that an earlier version left open, and a team whose ACLs deny access to all others
         servers.found(ONE);
         ZooKeeper team = client(1);
@@ -77,10 +77,10 @@ class SanityTestUnderRulesTest {
             team.create(path, new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         }
         for (String path : List.of("/", "/zookeeper")) {
-            team.setACL(path, OF_A_TEAM, -1);
+            team.setACL(path, TEAM_ACL, -1);
         }
 
-        // When the server does not accept the password, the test passes as for any client, and sets no ACL
+        // When the server does not accept the password, the test passes as an ordinary client, and sets no ACL
         assertThat(test(1, 1, "wrong")).isEqualTo(new Outcome.Applied());
         assertThat(team.getACL(ZNODE, null)).isEqualTo(Ids.OPEN_ACL_UNSAFE);
 
@@ -98,15 +98,15 @@ class SanityTestUnderRulesTest {
     }
 
     @Test
-    void serverWithManyNamesAtTheTopIsRead() throws Exception {
-        // Given a server that has metrics of each name at the top, and a session
+    void serverWithManyTopLevelZnodesIsRead() throws Exception {
+        // Given a server with metrics for many top-level znodes, and a session
         servers.found(ONE);
         ZooKeeper team = client(1);
         for (int i = 0; i < 250; i++) {
             team.create("/application-" + i, new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         }
         AtomicInteger length = new AtomicInteger();
-        FourLetterWords.read(servers.address(1), "mntr", PATIENCE, line -> length.addAndGet(line.length()));
+        FourLetterWords.read(servers.address(1), "mntr", TIMEOUT, line -> length.addAndGet(line.length()));
         assertThat(length).hasValueGreaterThan(64 * 1024);
 
         servers.await(1, server -> server.serving().isPresent());
@@ -128,7 +128,7 @@ class SanityTestUnderRulesTest {
     void sanityTestCreatesItsZnodeUnderARestrictedRoot() throws Exception {
         servers.found(ONE);
         ZooKeeper team = client(1);
-        team.setACL("/", OF_A_TEAM, -1);
+        team.setACL("/", TEAM_ACL, -1);
 
         assertThat(test(1, 1, RealServers.PASSWORD)).isEqualTo(new Outcome.Applied());
 
@@ -137,7 +137,7 @@ class SanityTestUnderRulesTest {
 
     @Tag("long")
     @Test
-    void readerWithAnotherPasswordPassesAndAWriterFails() throws Exception {
+    void wrongPasswordPassesOnTheReaderButFailsOnTheWriter() throws Exception {
         servers.found(Membership.ofMajority(0, Set.of(1, 2), Set.of()));
         assertThat(test(1, 2, RealServers.PASSWORD)).isEqualTo(new Outcome.Applied());
         Path zooCfg = servers.home(2).resolve("zoo.cfg");
@@ -183,7 +183,7 @@ class SanityTestUnderRulesTest {
         SetQuotaCommand.createQuota(client, "/ensembled", limit);
 
         assertThat(test(1, 1, RealServers.PASSWORD)).isEqualTo(new Outcome.Applied());
-        assertThat(new ZooKeeperSanityTest(id -> List.of(RealServers.PASSWORD), PATIENCE)
+        assertThat(new ZooKeeperSanityTest(id -> List.of(RealServers.PASSWORD), TIMEOUT)
                         .writeAndReadBack(new EnsembleId("a", "b"), servers.address(1), servers.address(1)))
                 .isInstanceOfSatisfying(Outcome.SanityTestFailed.class, unproven -> assertThat(unproven.reason())
                         .contains("QUOTAEXCEEDED", "A quota covers"));
@@ -216,7 +216,7 @@ class SanityTestUnderRulesTest {
     }
 
     private Outcome test(int writer, int reader, String... passwords) {
-        return new ZooKeeperSanityTest(id -> List.of(passwords), PATIENCE)
+        return new ZooKeeperSanityTest(id -> List.of(passwords), TIMEOUT)
                 .writeAndReadBack(ID, servers.address(writer), servers.address(reader));
     }
 
@@ -228,7 +228,7 @@ class SanityTestUnderRulesTest {
             }
         });
         clients.add(client);
-        assertThat(connected.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(connected.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         return client;
     }
 }

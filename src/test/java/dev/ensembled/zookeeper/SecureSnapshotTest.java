@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Snapshots by the AdminServer of a real server, with the certificate that servers have for each other. */
+/** Requests snapshots from a real server's AdminServer, using the quorum certificate. */
 @Timeout(180)
 @Tag("integration")
 class SecureSnapshotTest {
@@ -54,7 +54,7 @@ class SecureSnapshotTest {
     }
 
     @AfterEach
-    void endEveryServer() {
+    void stopServers() {
         servers.close();
     }
 
@@ -71,14 +71,14 @@ class SecureSnapshotTest {
     }
 
     @Test
-    void snapshotIsRequestedWithTlsFromServersOfTheSameAuthority() throws Exception {
+    void snapshotIsRequestedOverTlsFromServersWithTheSameCa() throws Exception {
         servers.set("admin.forceHttps", "true");
         servers.found(ONE);
 
         assertThat(snapshot(AUTHORITY)).isEqualTo(new Outcome.Applied());
         assertThat(reason(snapshot(new TestAuthority("other")))).contains("the TLS handshake failed");
 
-        // The setting may have been removed from the spec, and is in use until the server restarts
+        // The setting may have been removed from the spec, but applies until the server restarts
         Outcome outcome = REQUEST.take(new HostPort("127.0.0.1", port), List.of(RealServers.PASSWORD));
         assertThat(reason(outcome)).contains("If the server still requires TLS", "have every server restarted");
     }

@@ -8,12 +8,12 @@ import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** How the process and the files of a server are read. */
+/** How a server's process and files are read. */
 class ServerDescriptionTest {
     private static final String SERVER = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
     private static final String COMMITTED = "server.1=zk-0:2888:3888:participant\ngroup.1=1\nversion=0";
 
-    /** The files, by their paths, and what runs in the container. */
+    /** The container's files by path, and its process list. */
     private final Map<String, String> container = new HashMap<>(Map.of("-c", "sh\0-c\0sleep 9\0"));
 
     private ServerDescription described(String committed) throws IOException {
@@ -30,7 +30,7 @@ class ServerDescriptionTest {
     }
 
     @Test
-    void settingsOfTheFilePrecedeThoseOfTheCommandLine() throws IOException {
+    void fileSettingsOverrideCommandLineSettings() throws IOException {
         runs("-Dzookeeper.snapCount=5", "-Dzookeeper.digest.enabled=false", "-Xmx1g", SERVER, "/conf/zoo.cfg");
         container.put("/conf/zoo.cfg", "# Ours\nsnapCount = 7 \nserver.1=zk-0:2888:3888\n");
 
@@ -45,7 +45,7 @@ class ServerDescriptionTest {
 
     /** Such a server has an empty /zookeeper/config. */
     @Test
-    void membershipOfAServerThatOnceRanStandaloneIsThatOfItsFile() throws IOException {
+    void onceStandaloneServerTakesItsMembershipFromItsFile() throws IOException {
         runs(SERVER, "/conf/zoo.cfg");
         container.put("/conf/zoo.cfg", "dynamicConfigFile=/data/zoo.cfg.dynamic.1\n");
         container.put("/data/zoo.cfg.dynamic.1", "server.1=zk-0:2888:3888:participant;2181\n");
@@ -63,7 +63,7 @@ class ServerDescriptionTest {
     }
 
     @Test
-    void classesByWhichClientsLogInAreThoseOfTheirFile() throws IOException {
+    void loginModulesAreReadFromTheJaasFile() throws IOException {
         runs("-Djava.security.auth.login.config=/conf/jaas.conf", SERVER, "/conf/zoo.cfg");
         container.put("/conf/zoo.cfg", "dataDir=/data");
         container.put(
@@ -80,7 +80,7 @@ class ServerDescriptionTest {
     }
 
     @Test
-    void containerWithoutAServerIsRefused() {
+    void containerWithoutAServerIsRejected() {
         assertThatThrownBy(() -> described(COMMITTED)).hasMessageContaining("no process of a ZooKeeper server");
     }
 }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The probe against peers that are not healthy ZooKeeper servers; healthy ones are in the tests of real ensembles. */
+/** Probes peers that are not healthy ZooKeeper servers. The tests with real ensembles cover healthy servers. */
 @Timeout(60)
 class ServerProbeTest {
     private final ServerProbe probe = new ServerProbe(Clock.systemUTC());
@@ -57,7 +57,7 @@ class ServerProbeTest {
     }
 
     @Test
-    void silentPeerIsUnknownAndDelaysNoOther() throws IOException {
+    void silentPeerIsUnknownAndDoesNotDelayOthers() throws IOException {
         // Given two servers that accept connections and do not answer, and an address without a server
         HostPort free;
         try (ServerSocket socket = listen()) {
@@ -77,7 +77,8 @@ class ServerProbeTest {
 
     @Test
     void droppedPacketsAreNotBlamedOnTheServer() throws IOException {
-        // Given a socket whose queue is full: the system drops further requests for a connection, as a firewall does
+        // Given a socket whose accept queue is full, so that the kernel drops further connection attempts as a firewall
+        // would
         List<Socket> queued = new ArrayList<>();
         try (ServerSocket full = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             for (int i = 0; i < 2; i++) {
@@ -127,10 +128,10 @@ class ServerProbeTest {
         }
     }
 
-    /** Beside other servers, it would be one that does not belong to them. */
+    /** Alongside other servers, a standalone server would not be part of their ensemble. */
     @Test
     void aServerInStandaloneModeIsAnEnsembleOfOneIfItIsAlone() throws Exception {
-        // What mntr, srvr and conf answer, in one text for all three
+        // The responses to mntr, srvr and conf, combined in one text
         String answer =
                 """
                 zk_version\t3.9.5-293c
@@ -187,14 +188,14 @@ class ServerProbeTest {
 
     @Test
     void aNameThatDoesNotResolveIsUnknownAndNotDown() {
-        // Longer than a label may be, so that no name server is asked
+        // Longer than a DNS label may be, so that no name server is queried
         HostPort nowhere = new HostPort("x".repeat(64), 2181);
 
         assertThat(probe.ask(nowhere)).isInstanceOf(Server.Unknown.class);
     }
 
     @Test
-    void anUnreachableNetworkIsNoFullServer() {
+    void unreachableNetworkIsNotMistakenForAFullServer() {
         SocketException unreachable = new SocketException("Network is unreachable");
 
         assertThat(ServerProbe.disconnected(new HostPort("zk-0", 2181), unreachable))

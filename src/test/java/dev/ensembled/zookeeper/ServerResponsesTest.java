@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How answers are interpreted, some of which a healthy server never gives. */
+/** How responses are interpreted, including some that a healthy server never gives. */
 class ServerResponsesTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:10Z");
     private static final String SILENT = "This ZooKeeper instance is not currently serving requests\n";
@@ -52,7 +52,7 @@ class ServerResponsesTest {
             version=10000000a""";
 
     @Test
-    void serverThatAcceptsOtherHostsOnlyWithTlsIsRecognisedByItsAddress() {
+    void tlsOnlyServerIsRecognizedByItsAddress() {
         String closed = CONF.replace("0.0.0.0:2181", "127.0.0.1:2182");
 
         assertThat(ConfResponse.membership(closed, 1).tlsOnly()).containsExactly(2);
@@ -88,7 +88,7 @@ class ServerResponsesTest {
     }
 
     @Test
-    void groupsAndWeightsAreReadWhereVotesAreCountedByThem() {
+    void groupsAndWeightsAreReadForAHierarchicalQuorum() {
         String hierarchical =
                 CONF.replace("version=", "group.1=1:2\ngroup.2=3\nweight.1=1\nweight.2=2\nweight.3=0\nversion=");
         assertThat(ServerResponses.serving(MNTR, SRVR, hierarchical, NOW).serving())
@@ -190,8 +190,8 @@ class ServerResponsesTest {
 
     @ParameterizedTest
     @CsvSource({"Mode: leader,Mode: follower", "Zxid: 0x10000000a,Zxid: nothing"})
-    void contradictoryAnswersAreUnknown(String said, String instead) {
-        assertThat(ServerResponses.serving(MNTR, SRVR.replace(said, instead), CONF, NOW))
+    void contradictoryAnswersAreUnknown(String original, String replacement) {
+        assertThat(ServerResponses.serving(MNTR, SRVR.replace(original, replacement), CONF, NOW))
                 .isInstanceOf(Server.Unknown.class);
     }
 

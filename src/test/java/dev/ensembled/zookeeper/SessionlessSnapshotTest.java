@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Snapshots that ZooKeeper's own classes write, and load after they were rewritten. */
+/** Writes snapshots with ZooKeeper's own classes, rewrites them, and loads them again. */
 @Timeout(180)
 @Tag("integration")
 class SessionlessSnapshotTest {
@@ -42,7 +42,7 @@ class SessionlessSnapshotTest {
         "3.8, true, 3.9, false",
         "3.8, false, 3.9, true"
     })
-    void onlySessionsAndTheirZnodesAreGoneWhateverTheDigestSettings(
+    void onlySessionsAndEphemeralsAreRemovedWithAnyDigestSettings(
             String writer, boolean writesDigests, String reader, boolean readsDigests) throws Exception {
         run(writer, writesDigests, "write", dir.toString());
         Path file = dir.resolve(SnapshotFiles.NAME);
@@ -56,7 +56,7 @@ class SessionlessSnapshotTest {
     }
 
     @Test
-    void damagedSnapshotGetsNoNewSeal() throws Exception {
+    void damagedSnapshotIsNotResealed() throws Exception {
         run("3.9", true, "write", dir.toString());
         byte[] stored = Files.readAllBytes(dir.resolve(SnapshotFiles.NAME));
         byte[] plain = new GZIPInputStream(new ByteArrayInputStream(stored)).readAllBytes();

@@ -19,8 +19,8 @@ import org.apache.zookeeper.txn.SetDataTxn;
 import org.apache.zookeeper.txn.TxnHeader;
 
 /**
- * Writes and loads snapshots with the classes of a server. It is a program, since those classes take their settings from system properties, and
- * since tests run it with two versions of them.
+ * Writes and loads snapshots with the server's classes. It runs as a separate process, because those classes take their
+ * settings from system properties, and because tests run it with two ZooKeeper versions.
  */
 final class SnapshotFiles {
     static final String NAME = "snapshot.1.gz";

@@ -29,13 +29,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The request against an HTTP server that answers as the AdminServer of ZooKeeper 3.9.5 does. */
+/** Sends the request to an HTTP server that responds like the AdminServer of ZooKeeper 3.9.5. */
 @Timeout(60)
 class SnapshotRequestTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    private final SnapshotRequest request = new SnapshotRequest(PATIENCE, PATIENCE);
-    private final List<String> asked = new CopyOnWriteArrayList<>();
+    private final SnapshotRequest request = new SnapshotRequest(TIMEOUT, TIMEOUT);
+    private final List<String> requests = new CopyOnWriteArrayList<>();
     private final CountDownLatch end = new CountDownLatch(1);
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private HttpServer http;
@@ -62,7 +62,7 @@ class SnapshotRequestTest {
     void aSnapshotIsTakenWithThePasswordThatTheServerHas() {
         assertThat(request.take(address(), List.of("newer", "good", "never-tried")))
                 .isEqualTo(new Outcome.Applied());
-        assertThat(asked)
+        assertThat(requests)
                 .containsExactly("GET streaming=false digest super:newer", "GET streaming=false digest super:good");
     }
 
@@ -72,9 +72,9 @@ class SnapshotRequestTest {
                 .isInstanceOfSatisfying(Outcome.Blocked.class, blocked -> assertThat(blocked.reason())
                         .contains("the super user's password", "admin.enableServer")
                         .doesNotContain("newer", "older"));
-        assertThat(asked).hasSize(2);
+        assertThat(requests).hasSize(2);
         assertThat(request.take(address(), List.of())).isInstanceOf(Outcome.Blocked.class);
-        assertThat(asked).hasSize(2);
+        assertThat(requests).hasSize(2);
     }
 
     @ParameterizedTest
@@ -84,7 +84,7 @@ class SnapshotRequestTest {
         "500,see its log for the reason",
         "503,admin.snapshot.enabled"
     })
-    void refusedSnapshotRequestSaysWhatToDo(int refusal, String reason) {
+    void rejectedSnapshotRequestSaysWhatToDo(int refusal, String reason) {
         status = refusal;
         assertThat(request.take(address(), List.of("good"))).isInstanceOfSatisfying(Outcome.Blocked.class, blocked -> {
             assertThat(blocked.gate()).hasToString("snapshot");
@@ -93,7 +93,7 @@ class SnapshotRequestTest {
     }
 
     @Test
-    void anAnswerWithoutASnapshotIsNotTaken() {
+    void responseWithoutASnapshotIsNotASuccess() {
         written = false;
         assertThat(request.take(address(), List.of("good")))
                 .asString()
@@ -111,9 +111,9 @@ class SnapshotRequestTest {
     }
 
     @Test
-    void aServerThatDoesNotAnswerIsAskedAgainLater() {
+    void unresponsiveServerIsRetriedLater() {
         silent = true;
-        SnapshotRequest hasty = new SnapshotRequest(PATIENCE, Duration.ofMillis(200));
+        SnapshotRequest hasty = new SnapshotRequest(TIMEOUT, Duration.ofMillis(200));
         assertThatThrownBy(() -> hasty.take(address(), List.of("good"))).isInstanceOf(RetryLaterException.class);
     }
 
@@ -125,12 +125,13 @@ class SnapshotRequestTest {
 
         assertThat(request.take(plain, List.of("good"))).isInstanceOf(Outcome.Blocked.class);
 
-        assertThat(asked).isEmpty();
+        assertThat(requests).isEmpty();
     }
 
     private void answer(HttpExchange exchange) throws IOException {
         String authorization = exchange.getRequestHeaders().getFirst("Authorization");
-        asked.add(exchange.getRequestMethod() + " " + exchange.getRequestURI().getQuery() + " " + authorization);
+        requests.add(
+                exchange.getRequestMethod() + " " + exchange.getRequestURI().getQuery() + " " + authorization);
         if (silent) {
             await();
         }

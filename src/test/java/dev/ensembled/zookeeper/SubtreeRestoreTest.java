@@ -69,12 +69,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A part of a snapshot that a real server wrote, compared with a real server and brought back there. */
+/** Compares subtrees of a real snapshot with a real server, and restores them. */
 @Timeout(180)
 @Tag("integration")
 class SubtreeRestoreTest {
     private static final Membership ONE = Membership.ofMajority(0, Set.of(1), Set.of());
-    private static final List<ACL> OF_A_TEAM =
+    private static final List<ACL> TEAM_ACL =
             Collections.singletonList(new ACL(Perms.ALL, new Id("digest", "team:somebodys-digest")));
     private static final long HOUR = 3_600_000;
     private static final Backup BACKUP = new Backup("2026-12-24T03:00:00Z", "1", 9L, 9L, 9L, "3.9.5", null);
@@ -86,7 +86,7 @@ class SubtreeRestoreTest {
     private static ZooKeeper client;
     private static Path snapshot;
 
-    /** Makes a snapshot of some znodes, after which the server goes on. Each test changes a part of its own. */
+    /** Takes a snapshot of some znodes, and keeps the server running. Each test changes its own subtree. */
     @BeforeAll
     static void snapshot() throws Exception {
         servers = new RealServers(dir);
@@ -109,8 +109,8 @@ class SubtreeRestoreTest {
                 "/command")) {
             client.create(path, path.getBytes(UTF_8), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         }
-        client.setACL("/team/secret", OF_A_TEAM, -1);
-        client.create("/kafka/config/secret", null, OF_A_TEAM, CreateMode.PERSISTENT);
+        client.setACL("/team/secret", TEAM_ACL, -1);
+        client.create("/kafka/config/secret", null, TEAM_ACL, CreateMode.PERSISTENT);
         client.create("/kafka/config/box", new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.CONTAINER);
         client.create("/kafka/config/box/content", new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         client.create(
@@ -132,7 +132,7 @@ class SubtreeRestoreTest {
         snapshot = Files.copy(restarted(), dir.resolve("backup.gz"));
     }
 
-    /** Restarts the server, which writes a snapshot then. */
+    /** Restarts the server, which makes it write a snapshot. */
     private static Path restarted() throws Exception {
         servers.kill(1);
         client.close();
@@ -196,7 +196,7 @@ class SubtreeRestoreTest {
     }
 
     @Test
-    void aDeletedSubtreeComesBackAsItWas() throws Exception {
+    void deletedSubtreeIsRestoredUnchanged() throws Exception {
         delete("/kafka");
         client.create("/elsewhere", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
 
@@ -213,7 +213,7 @@ class SubtreeRestoreTest {
 
         assertThat(client.getData("/kafka/config/topics", false, null))
                 .isEqualTo("/kafka/config/topics".getBytes(UTF_8));
-        assertThat(client.getACL("/kafka/config/secret", null)).isEqualTo(OF_A_TEAM);
+        assertThat(client.getACL("/kafka/config/secret", null)).isEqualTo(TEAM_ACL);
         assertThat(client.exists("/kafka/config/mine", false)).isNull();
         assertThat(client.exists("/kafka/configuration", false))
                 .as("not below the path")
@@ -233,7 +233,7 @@ class SubtreeRestoreTest {
     }
 
     @Test
-    void whatDiffersIsOverwrittenOnlyIfThatIsAskedFor() throws Exception {
+    void differingZnodesAreOverwrittenOnlyOnRequest() throws Exception {
         client.setData("/team/data", "today".getBytes(UTF_8), -1);
         client.setACL("/team/secret", Ids.OPEN_ACL_UNSAFE, -1);
         client.create("/team/new", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
@@ -247,7 +247,7 @@ class SubtreeRestoreTest {
 
         assertThat(counts(restore("/team", true, true))).containsEntry(Finding.OVERWRITTEN, 2L);
         assertThat(client.getData("/team/data", false, null)).isEqualTo("/team/data".getBytes(UTF_8));
-        assertThat(client.getACL("/team/secret", null)).isEqualTo(OF_A_TEAM);
+        assertThat(client.getACL("/team/secret", null)).isEqualTo(TEAM_ACL);
         assertThat(client.exists("/team/new", false)).isNotNull();
     }
 
@@ -262,7 +262,7 @@ class SubtreeRestoreTest {
     }
 
     @Test
-    void queueWhoseItemsWereAllConsumedGoesOnCounting() throws Exception {
+    void fullyConsumedQueueContinuesItsSequence() throws Exception {
         delete("/consumed");
 
         assertThat(restore("/consumed", false, false).counters()).isEqualTo(new Found(1, List.of("/consumed")));
@@ -277,7 +277,7 @@ class SubtreeRestoreTest {
     }
 
     @Test
-    void queueThatItsApplicationHasCreatedAgainGoesOnCounting() throws Exception {
+    void recreatedQueueContinuesItsSequence() throws Exception {
         delete("/recreated");
         client.create("/recreated", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         enqueue("/recreated");
@@ -307,7 +307,7 @@ class SubtreeRestoreTest {
     }
 
     @Test
-    void whatAClientChangesMeanwhileIsLeftAlone() throws Exception {
+    void concurrentClientChangesAreLeftAlone() throws Exception {
         client.create("/meanwhile", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         StoredZnode stored = new StoredZnode("/meanwhile", new byte[1], Ids.OPEN_ACL_UNSAFE, 0, 0);
         StoredZnode missing = new StoredZnode("/meanwhile/new", new byte[1], Ids.OPEN_ACL_UNSAFE, 0, 0);
@@ -328,7 +328,7 @@ class SubtreeRestoreTest {
     }
 
     @Test
-    void anEnsembleWithoutTtlsGetsTheirZnodesAsPersistentOnes(@TempDir Path other) throws Exception {
+    void ttlZnodesBecomePersistentWithoutTtlSupport(@TempDir Path other) throws Exception {
         try (RealServers plain = new RealServers(other)) {
             plain.found(ONE);
 
@@ -343,7 +343,7 @@ class SubtreeRestoreTest {
     }
 
     @Test
-    void whatCannotBeRestoredIsRefusedBeforeAnythingIsWritten() throws Exception {
+    void invalidRestoreIsRejectedBeforeAnythingIsWritten() throws Exception {
         delete("/gone");
         assertThatExceptionOfType(IOException.class)
                 .isThrownBy(() -> restore("/kafka/confg", true, false))
@@ -362,7 +362,7 @@ class SubtreeRestoreTest {
         assertThat(client.exists("/gone", false)).isNull();
     }
 
-    /** Like the daemon, without its web server. */
+    /** A minimal stand-in for the daemon's web server. */
     private static HttpServer daemon(SubtreeRestores restores) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/api/v1/restore", exchange -> {
@@ -414,7 +414,7 @@ class SubtreeRestoreTest {
     }
 
     @Test
-    void theCommandShowsThePlanAndRestoresWhenToldTo() throws Exception {
+    void commandShowsThePlanAndRestoresOnRequest() throws Exception {
         delete("/command");
         Path state = dir.resolve("state");
         LocalStore store = new LocalStore(state, Clock.systemUTC());

@@ -21,7 +21,7 @@ class LeaseElectionTest {
     private final Replica first = new Replica("first");
     private final Replica second = new Replica("second");
 
-    /** One replica with the clocks of its own machine. */
+    /** A replica with its own machine's clocks. */
     private final class Replica {
         private final LeaseElection election;
         private boolean ready = true;
@@ -36,9 +36,9 @@ class LeaseElectionTest {
             election.turn(ready);
         }
 
-        void sleeps(Duration time) {
-            nanos += time.toNanos();
-            wall = wall.plus(time);
+        void advance(Duration elapsed) {
+            nanos += elapsed.toNanos();
+            wall = wall.plus(elapsed);
         }
 
         boolean mayAct() {
@@ -46,9 +46,9 @@ class LeaseElectionTest {
         }
     }
 
-    private void time(Duration passed) {
-        first.sleeps(passed);
-        second.sleeps(passed);
+    private void advanceAll(Duration passed) {
+        first.advance(passed);
+        second.advance(passed);
     }
 
     @Test
@@ -67,7 +67,7 @@ class LeaseElectionTest {
     void leaderThatRenewsKeepsTheLease() throws IOException {
         first.turn();
         for (int i = 0; i < 100; i++) {
-            time(TIMES.retry());
+            advanceAll(TIMES.retry());
             first.turn();
             second.turn();
             assertThat(first.mayAct()).isTrue();
@@ -80,11 +80,11 @@ class LeaseElectionTest {
         first.turn();
         second.turn();
 
-        second.sleeps(TIMES.duration().minusMillis(1));
+        second.advance(TIMES.duration().minusMillis(1));
         second.turn();
         assertThat(second.election.isLeading()).isFalse();
 
-        second.sleeps(Duration.ofMillis(1));
+        second.advance(Duration.ofMillis(1));
         second.turn();
         assertThat(second.election.isLeading()).isTrue();
         assertThat(lease.content.transitions()).isEqualTo(2);
@@ -96,12 +96,12 @@ class LeaseElectionTest {
         second.turn();
         lease.unavailable = true;
 
-        time(TIMES.renewWithin());
+        advanceAll(TIMES.renewWithin());
 
         assertThat(first.election.refusal())
                 .hasValueSatisfying(reason -> assertThat(reason).contains("was not renewed within 4 s"));
         assertThat(first.election.isLeading()).isTrue();
-        // The last call that it began still has the time for it
+        // The last call that it started still has time to finish
         assertThat(TIMES.renewWithin().plus(TIMES.call())).isLessThan(TIMES.duration());
     }
 
@@ -109,7 +109,7 @@ class LeaseElectionTest {
     void leaderThatWasCutOffActsAgainIfNoOtherReplicaLeads() throws IOException {
         first.turn();
         lease.unavailable = true;
-        first.sleeps(TIMES.duration().multipliedBy(2));
+        first.advance(TIMES.duration().multipliedBy(2));
         assertThatIOException().isThrownBy(first::turn);
         assertThat(first.mayAct()).isFalse();
 
@@ -124,18 +124,18 @@ class LeaseElectionTest {
     void leaderThatWasFrozenLosesTheLeaseAndNeverLeadsAgain() throws IOException {
         first.turn();
         second.turn();
-        // When the first one and its machine's clocks stand still for longer than the lease
-        second.sleeps(TIMES.duration());
+        // When the first replica and its machine's clocks are frozen for longer than the lease
+        second.advance(TIMES.duration());
         second.turn();
         assertThat(second.mayAct()).isTrue();
-        // Then its own clock still permits one call, which the preconditions of the call must stop
+        // Then its own clock still permits one call, which the call's preconditions must stop
         assertThat(first.mayAct()).isTrue();
-        // But its next turn finds the other one
+        // But its next turn finds the new leader
         first.turn();
         assertThat(first.election.isLost()).isTrue();
         assertThat(first.mayAct()).isFalse();
-        second.sleeps(TIMES.duration());
-        first.sleeps(TIMES.duration());
+        second.advance(TIMES.duration());
+        first.advance(TIMES.duration());
         first.turn();
         assertThat(first.election.isLeading()).isFalse();
         assertThat(lease.content.holder()).contains("second");
@@ -150,31 +150,31 @@ class LeaseElectionTest {
     }
 
     @Test
-    void wallClockThatIsSetNeitherEndsNorProlongsATerm() throws IOException {
+    void wallClockJumpNeitherEndsNorProlongsATerm() throws IOException {
         first.turn();
         second.turn();
-        // Forward: a renewal repairs it
+        // Set forward: a renewal repairs it
         first.wall = first.wall.plus(Duration.ofHours(1));
         second.wall = second.wall.plus(Duration.ofDays(1));
         second.turn();
         assertThat(second.election.isLeading()).isFalse();
         first.turn();
         assertThat(first.mayAct()).isTrue();
-        // Backward: the monotonic clock still counts
+        // Set backward: the monotonic clock still counts
         first.wall = first.wall.minus(Duration.ofDays(2));
         first.nanos += TIMES.renewWithin().toNanos();
         assertThat(first.mayAct()).isFalse();
     }
 
     @Test
-    void ofTwoThatTakeOverAtOnceOneLeads() throws IOException {
+    void onlyOneOfTwoConcurrentTakeoversWins() throws IOException {
         first.turn();
         Replica third = new Replica("third");
         second.turn();
         third.turn();
-        second.sleeps(TIMES.duration());
-        third.sleeps(TIMES.duration());
-        // When the third one writes between the read and the write of the second
+        second.advance(TIMES.duration());
+        third.advance(TIMES.duration());
+        // When the third replica writes between the second one's read and write
         lease.beforeReplace = third::turn;
         second.turn();
 
@@ -184,7 +184,7 @@ class LeaseElectionTest {
     }
 
     @Test
-    void releasedLeaseIsTakenOverAtOnce() throws IOException {
+    void releasedLeaseIsTakenOverImmediately() throws IOException {
         first.turn();
         second.turn();
         first.election.release();
@@ -192,29 +192,29 @@ class LeaseElectionTest {
 
         assertThat(first.election.refusal()).contains("this replica is stopping");
         assertThat(second.mayAct()).isTrue();
-        // And what the first one does later changes nothing
+        // And nothing that the first replica does later has any effect
         first.election.release();
         assertThat(lease.content.holder()).contains("second");
     }
 
     @Test
-    void restartOfTheSameReplicaLeadsAtOnce() throws IOException {
+    void restartedLeaderLeadsAgainImmediately() throws IOException {
         first.turn();
         Replica restarted = new Replica("first");
         restarted.turn();
 
         assertThat(restarted.mayAct()).isTrue();
         assertThat(lease.content.transitions()).isEqualTo(2);
-        // And the process before, if it still were there, has lost
+        // And the previous process, if it were still running, has lost the lease
         first.turn();
         assertThat(first.election.isLost()).isTrue();
     }
 
     @Test
-    void hintOfAnotherReplicaIsNoSignOfLifeOfTheLeader() throws IOException {
+    void hintFromAnotherReplicaDoesNotCountAsARenewal() throws IOException {
         first.turn();
         second.turn();
-        second.sleeps(TIMES.duration());
+        second.advance(TIMES.duration());
         lease.hint("fetch/default", "now");
         second.turn();
 
@@ -223,7 +223,7 @@ class LeaseElectionTest {
     }
 
     @Test
-    void replicaThatCouldNotActLeavesTheLeaseToAnother() throws IOException {
+    void unreadyReplicaDoesNotAcquireTheLease() throws IOException {
         first.ready = false;
         first.turn();
         second.turn();
@@ -233,17 +233,17 @@ class LeaseElectionTest {
     }
 
     @Test
-    void leaseThatWasReplacedIsNotFreeAtOnce() throws IOException {
+    void overwrittenLeaseIsNotImmediatelyFree() throws IOException {
         first.turn();
         second.turn();
-        // When a person replaces it by the file of the installation
+        // When a user overwrites the lease with the installation's manifest
         lease.content =
                 new LeaseRecord(Optional.empty(), Duration.ZERO, Optional.empty(), Optional.empty(), 0, Map.of(), "9");
         second.turn();
         assertThat(second.election.isLeading()).isFalse();
         assertThat(first.mayAct()).isTrue();
 
-        second.sleeps(TIMES.duration());
+        second.advance(TIMES.duration());
         second.turn();
         assertThat(second.election.isLeading()).isTrue();
     }
@@ -257,8 +257,8 @@ class LeaseElectionTest {
         second.turn();
         assertThat(second.mayAct()).isFalse();
 
-        first.sleeps(TIMES.duration());
-        second.sleeps(TIMES.duration());
+        first.advance(TIMES.duration());
+        second.advance(TIMES.duration());
         second.turn();
         assertThat(first.mayAct()).isFalse();
         assertThat(second.mayAct()).isTrue();
@@ -267,26 +267,26 @@ class LeaseElectionTest {
     @ParameterizedTest
     @ValueSource(ints = {900, 1_600, 3_000, 7_500})
     void leaderActsWithoutAPauseWhileTheStoreAnswersSlowly(int millis) throws IOException {
-        lease.beforeAnswer = () -> time(Duration.ofMillis(millis));
+        lease.beforeAnswer = () -> advanceAll(Duration.ofMillis(millis));
         first.turn();
 
         lease.beforeAnswer = () -> {
-            time(Duration.ofMillis(millis));
+            advanceAll(Duration.ofMillis(millis));
             assertThat(first.mayAct()).isTrue();
         };
         for (int i = 0; i < 100; i++) {
-            time(TIMES.retry());
+            advanceAll(TIMES.retry());
             first.turn();
         }
     }
 
     @Test
-    void leaseIsAsShortAsBeforeWhenTheStoreIsFastAgain() throws IOException {
-        slowTurnOfTheFirst();
+    void leaseShrinksBackWhenTheStoreIsFastAgain() throws IOException {
+        runSlowTurnOnFirst();
         assertThat(lease.content.duration()).isEqualTo(Duration.ofSeconds(32));
 
         for (int i = 0; i < 120; i++) {
-            time(TIMES.retry());
+            advanceAll(TIMES.retry());
             first.turn();
             assertThat(first.mayAct()).isTrue();
         }
@@ -294,13 +294,13 @@ class LeaseElectionTest {
         assertThat(lease.content.duration()).isEqualTo(TIMES.duration());
     }
 
-    /** A replica of an earlier version knows nothing but the duration in the lease. */
+    /** A replica of an earlier version knows only the duration in the lease. */
     @Test
-    void lastCallOfTheLeaderEndsWithinTheDurationThatItWrote() throws IOException {
-        slowTurnOfTheFirst();
+    void leadersLastCallFinishesWithinTheDurationThatItWrote() throws IOException {
+        runSlowTurnOnFirst();
         Instant renewed = lease.content.renewed().orElseThrow();
 
-        first.sleeps(Duration.between(first.wall, renewed.plus(lease.content.duration()))
+        first.advance(Duration.between(first.wall, renewed.plus(lease.content.duration()))
                 .minus(TIMES.call())
                 .minusSeconds(1));
 
@@ -308,44 +308,44 @@ class LeaseElectionTest {
     }
 
     @Test
-    void shorterLeaseBindsTheLeaderAlthoughItsAnswerIsLost() throws IOException {
-        slowTurnOfTheFirst();
+    void shorterLeaseBindsTheLeaderEvenIfTheResponseIsLost() throws IOException {
+        runSlowTurnOnFirst();
         lease.losesAnswersOfWrites = true;
-        // Without any time between them, so that the term of the last answered write is not over
+        // No time passes between the turns, so that the term of the last acknowledged write has not expired
         for (int i = 0; i < 300; i++) {
             assertThatIOException().isThrownBy(first::turn);
         }
         assertThat(lease.content.duration()).isEqualTo(TIMES.duration());
 
-        time(TIMES.renewWithin());
+        advanceAll(TIMES.renewWithin());
 
         assertThat(first.mayAct()).isFalse();
     }
 
     @Test
-    void longLeaseThatWasReplacedStillLastsAsLong() throws IOException {
-        slowTurnOfTheFirst();
+    void overwrittenLongLeaseKeepsItsDuration() throws IOException {
+        runSlowTurnOnFirst();
         second.turn();
         Duration written = lease.content.duration();
         lease.content =
                 new LeaseRecord(Optional.empty(), Duration.ZERO, Optional.empty(), Optional.empty(), 0, Map.of(), "9");
         second.turn();
 
-        time(written.minusMillis(1));
+        advanceAll(written.minusMillis(1));
         second.turn();
         assertThat(second.election.isLeading()).isFalse();
-        time(Duration.ofMillis(1));
+        advanceAll(Duration.ofMillis(1));
         second.turn();
         assertThat(second.election.isLeading()).isTrue();
     }
 
-    private void slowTurnOfTheFirst() throws IOException {
-        lease.beforeAnswer = () -> time(Duration.ofSeconds(5));
+    private void runSlowTurnOnFirst() throws IOException {
+        lease.beforeAnswer = () -> advanceAll(Duration.ofSeconds(5));
         first.turn();
         lease.beforeAnswer = () -> {};
     }
 
-    /** A lease that several replicas share, with the versions of an API server. */
+    /** A lease that several replicas share, versioned as by an API server. */
     private static final class SharedLease implements LeaseStore {
         private interface Interference {
             void happens() throws IOException;

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class NextPodTest {
-    private static final Pod PRESENT = new PodBuilder().withNewSpec().endSpec().build();
+    private static final Pod CURRENT = new PodBuilder().withNewSpec().endSpec().build();
 
     @ParameterizedTest(name = "{1}")
     @CsvSource(
@@ -26,10 +26,10 @@ class NextPodTest {
                 "403 | pods \"kafka-0\" is forbidden: violates PodSecurity \"restricted:latest\" | true",
                 "500 | Internal error occurred: failed calling webhook \"pods.example.com\": connection refused | true",
             })
-    void serverStaysOnlyIfItsNextPodIsRefused(int code, String message, boolean refused) {
+    void restartIsBlockedOnlyIfTheReplacementPodIsRejected(int code, String message, boolean refused) {
         ApiFailure failure = new ApiFailure(new KubernetesClientException(
                 new StatusBuilder().withCode(code).withMessage(message).build()));
 
-        assertThat(NextPod.isRefused(failure, PRESENT)).isEqualTo(refused);
+        assertThat(NextPod.isRefused(failure, CURRENT)).isEqualTo(refused);
     }
 }

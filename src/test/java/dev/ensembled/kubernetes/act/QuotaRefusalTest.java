@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class QuotaRefusalTest {
     /** A server with 400Mi and 500m, and a sidecar with 100Mi. */
-    private static final PodSpec PRESENT = new PodSpecBuilder()
+    private static final PodSpec CURRENT = new PodSpecBuilder()
             .addNewContainer()
             .withNewResources()
             .addToLimits("memory", new Quantity("400Mi"))
@@ -42,16 +42,16 @@ class QuotaRefusalTest {
                 "limits.memory=500Mi,requests.cpu=1 | limits.memory=1Gi,requests.cpu=1 | limits.memory=1Gi,requests.cpu=1 | false",
                 "requests.example.com/gpu=1        | requests.example.com/gpu=1    | requests.example.com/gpu=1  | false"
             })
-    void quotaHasRoomForTheNextPodWhenThePresentOneIsGone(String asked, String used, String limited, boolean room) {
-        String message = "pods \"kafka-0\" is forbidden: exceeded quota: compute, requested: " + asked + ", used: "
+    void replacementFitsTheQuotaOnceTheCurrentPodIsGone(String requested, String used, String limited, boolean room) {
+        String message = "pods \"kafka-0\" is forbidden: exceeded quota: compute, requested: " + requested + ", used: "
                 + used + ", limited: " + limited;
 
-        assertThat(QuotaRefusal.of(message)).hasValueSatisfying(refusal -> assertThat(refusal.fitsWithout(PRESENT))
+        assertThat(QuotaRefusal.of(message)).hasValueSatisfying(refusal -> assertThat(refusal.fitsWithout(CURRENT))
                 .isEqualTo(room));
     }
 
     @Test
-    void otherRefusalsAreNoMatterOfRoom() {
+    void otherQuotaErrorsAreNotParsedAsExceeded() {
         assertThat(QuotaRefusal.of("failed quota: compute: must specify limits.cpu for: zookeeper"))
                 .isEmpty();
     }

@@ -56,12 +56,12 @@ class ServerSecretsTest {
     }
 
     @AfterEach
-    void end() {
+    void tearDown() {
         client.close();
         api.stop(0);
     }
 
-    /** Only the Secret of the super user exists. */
+    /** Only the super user's Secret exists. */
     private void answer(HttpExchange exchange) throws IOException {
         String name = exchange.getRequestURI().getPath().replaceAll(".*/", "");
         asked.add(name);
@@ -94,7 +94,7 @@ class ServerSecretsTest {
         "'tls: {quorum: true}',        kafka-quorum-tls",
         "'tls: {quorum: true}',        kafka-quorum-stores"
     })
-    void secretOfAPushIsObservedWithoutAFailureAndRejectsItsRelease(String field, String secret) {
+    void forbiddenSecretBlocksTheReleaseButNotTheObservation(String field, String secret) {
         forbidden = secret;
         Desired before = desired("observers: 0");
         Workload servers = running(before, Shape.of(before));
@@ -109,7 +109,7 @@ class ServerSecretsTest {
             assertThat(blocked.reason()).contains(secret, "Add this permission to the daemon's Role");
         });
 
-        // When the right is given, then the next attempt finds that the Secret is still to be created
+        // When the permission is granted, then the next attempt finds that the Secret has yet to be created
         forbidden = "";
         assertThat(secrets.ensure(pushed, servers))
                 .isInstanceOfSatisfying(Outcome.Blocked.class, blocked -> assertThat(blocked.gate())
@@ -118,7 +118,7 @@ class ServerSecretsTest {
 
     @ParameterizedTest
     @CsvSource({"kafka-users, 'credentials: {users: true}, '", "kafka-quorum-tls, ''", "kafka-client-tls, ''"})
-    void everyCertificateIsTriedBesideADeniedSecret(String secret, String users) {
+    void everyCertificateIsTriedDespiteAForbiddenSecret(String secret, String users) {
         forbidden = secret;
         Desired before = desired("observers: 0");
         Desired pushed = desired(users + "tls: {quorum: true, client: {}}");
@@ -129,7 +129,7 @@ class ServerSecretsTest {
     }
 
     @Test
-    void serversKeepTheirUsersWhenTheRightIsWithdrawn() {
+    void serversKeepTheirUsersWhenThePermissionIsRevoked() {
         forbidden = "kafka-users";
         Desired desired = desired("credentials: {users: true}");
         SaslUsers theirs = new SaslUsers(true, "present");
@@ -141,7 +141,7 @@ class ServerSecretsTest {
     }
 
     @Test
-    void passwordThatCannotBeReadIsNotTakenForADeletedOne() {
+    void forbiddenPasswordIsNotMistakenForADeletedOne() {
         forbidden = "kafka-super";
         Desired desired = desired("observers: 0");
 

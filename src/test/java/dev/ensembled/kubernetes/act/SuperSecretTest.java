@@ -15,7 +15,7 @@ class SuperSecretTest {
     private static final ObjectNames NAMES = new ObjectNames(new EnsembleId("streaming", "kafka"));
 
     @Test
-    void secretDigestEqualsTheDigestOfZooKeeper() throws NoSuchAlgorithmException {
+    void digestMatchesZooKeepersOwn() throws NoSuchAlgorithmException {
         SuperSecret secret = new SuperSecret(SuperSecret.create(NAMES, 0));
 
         assertThat(secret.passwords()).hasSize(1).allSatisfy(password -> assertThat(password)
@@ -26,32 +26,31 @@ class SuperSecretTest {
     }
 
     @Test
-    void secretOptsOutOfOtherToolsEvenIfItIsOlder() {
-        Secret made = SuperSecret.create(NAMES, 0);
-        Secret former = new SecretBuilder(made)
+    void newAndRenewedSecretsOptOutOfOtherTools() {
+        Secret created = SuperSecret.create(NAMES, 0);
+        Secret old = new SecretBuilder(created)
                 .editMetadata()
                 .withAnnotations(Map.of("ensembled.dev/rotation", "0"))
                 .endMetadata()
                 .build();
 
-        assertThat(new SuperSecret(made).hasOptOut()).isTrue();
-        assertThat(new SuperSecret(former).hasOptOut()).isFalse();
-        SuperSecret renewed = new SuperSecret(new SuperSecret(former).renewed(0));
+        assertThat(new SuperSecret(created).hasOptOut()).isTrue();
+        assertThat(new SuperSecret(old).hasOptOut()).isFalse();
+        SuperSecret renewed = new SuperSecret(new SuperSecret(old).renewed(0));
         assertThat(renewed.hasOptOut()).isTrue();
-        assertThat(renewed.passwords()).isEqualTo(new SuperSecret(made).passwords());
+        assertThat(renewed.passwords()).isEqualTo(new SuperSecret(created).passwords());
     }
 
     @Test
-    void secretOfAnEarlierVersionGetsALoginForServersThatRequireSasl() {
-        Secret made = SuperSecret.create(NAMES, 0);
-        Secret former = new SecretBuilder(made).removeFromData("login").build();
+    void secretFromAnEarlierVersionGetsASaslLogin() {
+        Secret created = SuperSecret.create(NAMES, 0);
+        Secret old = new SecretBuilder(created).removeFromData("login").build();
 
-        assertThat(new SuperSecret(made).hasLogin()).isTrue();
-        assertThat(new SuperSecret(former).hasLogin()).isFalse();
-        assertThat(new SuperSecret(new SuperSecret(former).renewed(0)).hasLogin())
-                .isTrue();
-        assertThat(made.getData().get("login"))
-                .isNotEqualTo(new SuperSecret(made).renewed(1).getData().get("login"));
+        assertThat(new SuperSecret(created).hasLogin()).isTrue();
+        assertThat(new SuperSecret(old).hasLogin()).isFalse();
+        assertThat(new SuperSecret(new SuperSecret(old).renewed(0)).hasLogin()).isTrue();
+        assertThat(created.getData().get("login"))
+                .isNotEqualTo(new SuperSecret(created).renewed(1).getData().get("login"));
     }
 
     @Test
@@ -74,19 +73,19 @@ class SuperSecretTest {
 
     @Test
     void changedDigestIsRecomputedFromTheSamePassword() {
-        Secret made = SuperSecret.create(NAMES, 3);
+        Secret created = SuperSecret.create(NAMES, 3);
         Secret changed =
-                new SecretBuilder(made).addToData(Map.of("digest", "eA==")).build();
+                new SecretBuilder(created).addToData(Map.of("digest", "eA==")).build();
 
         assertThat(new SuperSecret(changed).isConsistent()).isFalse();
         SuperSecret renewed = new SuperSecret(new SuperSecret(changed).renewed(3));
 
-        assertThat(renewed.digest()).isEqualTo(new SuperSecret(made).digest());
-        assertThat(renewed.passwords()).isEqualTo(new SuperSecret(made).passwords());
+        assertThat(renewed.digest()).isEqualTo(new SuperSecret(created).digest());
+        assertThat(renewed.passwords()).isEqualTo(new SuperSecret(created).passwords());
     }
 
     @Test
-    void secretTextRevealsNothing() {
+    void toStringRevealsNoCredentials() {
         SuperSecret secret = new SuperSecret(SuperSecret.create(NAMES, 0));
 
         assertThat(secret.toString())

@@ -26,14 +26,14 @@ class AnswerDeadlineTest {
     private static final String HEAD =
             "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: 100000\r\n\r\n";
 
-    /** The server sends a part of its answer again and again, until the client hangs up. */
+    /** The server keeps sending parts of its response until the client disconnects. */
     @ParameterizedTest
     @CsvSource({
         "no answer,               '',   '',  has been exceeded while executing GET",
         "an answer that stops,    HEAD, '',  did not complete its answer in time",
         "an answer that trickles, HEAD, ' ', did not complete its answer in time"
     })
-    void callEndsInTimeAndIsCancelled(String what, String first, String part, String reason) throws Exception {
+    void slowCallTimesOutAndIsCancelled(String what, String first, String part, String reason) throws Exception {
         try (ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
                 KubernetesClient client = client(server)) {
             CompletableFuture<Void> hungUp =
@@ -78,7 +78,7 @@ class AnswerDeadlineTest {
     private static boolean isClosed(Socket peer) throws IOException {
         try {
             while (peer.getInputStream().read() >= 0) {
-                // The request
+                // Discard the request
             }
             return true;
         } catch (SocketTimeoutException e) {

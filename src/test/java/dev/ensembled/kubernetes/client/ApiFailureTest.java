@@ -20,7 +20,7 @@ class ApiFailureTest {
                 "429 | Cannot evict pod as it would violate the pod's disruption budget. | false | false",
                 "422 | spec.voters: Invalid value: must be odd | false | true",
             })
-    void refusalOfAdmissionControlIsRecognized(int code, String message, boolean refused, boolean content) {
+    void admissionRejectionIsRecognized(int code, String message, boolean refused, boolean content) {
         assertThat(failure(code, message).refusedByAdmission().isPresent()).isEqualTo(refused);
         assertThat(failure(code, message).refusedContent()).isEqualTo(content);
     }
@@ -30,7 +30,7 @@ class ApiFailureTest {
                 new StatusBuilder().withCode(code).withMessage(message).build()));
     }
 
-    /** Only the authorizer names the user: quotas, policies and webhooks have the same code. */
+    /** Only the authorizer names the user. Quotas, policies and webhooks use the same status code. */
     @ParameterizedTest(name = "{1}")
     @CsvSource(
             delimiter = '|',
@@ -41,12 +41,13 @@ class ApiFailureTest {
                 "500 | etcdserver: request timed out | cycle-failed | false",
                 "429 | too many requests | cycle-failed | false",
             })
-    void failureOfACycleNamesItsGateAndTheMissingRight(int code, String message, String gate, boolean rights) {
+    void cycleFailureNamesItsGateAndTheMissingPermission(
+            int code, String message, String gate, boolean lacksPermission) {
         RetryLaterException thrown = failure(code, message).retryLater("read a Secret of zookeeper/a");
 
         assertThat(thrown.gate()).hasToString(gate);
         assertThat(thrown).hasMessageStartingWith("read a Secret of zookeeper/a: " + message);
         assertThat(thrown.getMessage().contains("Add this permission to the daemon's Role"))
-                .isEqualTo(rights);
+                .isEqualTo(lacksPermission);
     }
 }

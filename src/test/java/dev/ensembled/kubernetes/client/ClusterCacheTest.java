@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The cache with an API server that lists no objects, and refuses to list those of some namespaces. */
+/** Runs the cache against an API server that has no objects, and forbids lists in some namespaces. */
 @Timeout(60)
 class ClusterCacheTest {
     private static final String EMPTY = "{\"metadata\":{\"resourceVersion\":\"1\"},\"items\":[]}";
@@ -65,7 +65,7 @@ class ClusterCacheTest {
     }
 
     @Test
-    void namespaceThatMayNotBeReadDelaysNoOtherAndIsReported() {
+    void forbiddenNamespaceIsReportedAndDoesNotBlockOthers() {
         forbidden.add("search");
         try (ClusterCache cache = new ClusterCache(client, Set.of("streaming", "search"))) {
             cache.start();
@@ -81,7 +81,7 @@ class ClusterCacheTest {
         }
     }
 
-    /** Each answer has to be complete in a time, which that for a whole fleet would exceed. */
+    /** Each response has a deadline, which a single list of a whole fleet would exceed. */
     @Test
     void objectsAreListedInPages() {
         try (ClusterCache cache = new ClusterCache(client, Set.of())) {
@@ -92,9 +92,9 @@ class ClusterCacheTest {
         assertThat(lists).isNotEmpty().allMatch(query -> query.contains("limit=500"));
     }
 
-    /** The daemon may have to release a finalizer there, and a deleted namespace is no fault of the daemon. */
+    /** The daemon may still have to remove a finalizer there, and a deleted namespace is not the daemon's fault. */
     @Test
-    void cacheWhoseNamespacesAreAllRefusedIsHealthy() {
+    void cacheIsHealthyIfAllNamespacesAreForbidden() {
         forbidden.addAll(Set.of("streaming", "search"));
         try (ClusterCache cache = new ClusterCache(client, Set.of("streaming", "search"))) {
             cache.start();
@@ -105,7 +105,7 @@ class ClusterCacheTest {
     }
 
     @Test
-    void clusterWideCacheThatMayNotListIsNotComplete() {
+    void clusterWideCacheIsNotSyncedIfAListIsForbidden() {
         forbidden.add("pods");
         try (ClusterCache cache = new ClusterCache(client, Set.of())) {
             cache.start();
@@ -117,7 +117,7 @@ class ClusterCacheTest {
     }
 
     @Test
-    void namespaceThatIsRefusedAfterItWasListedIsReportedUntilItIsBack() {
+    void revokedNamespaceIsReportedUntilAccessReturns() {
         try (ClusterCache cache = new ClusterCache(client, Set.of("preview"))) {
             cache.start();
             await().until(watches::size, kinds -> kinds == 8);
@@ -134,7 +134,10 @@ class ClusterCacheTest {
         }
     }
 
-    /** The client takes a watch that ends early without any event for an outdated one, and would list again. */
+    /**
+     * Sends a bookmark first, because the client treats a watch that closes early without any event as outdated, and
+     * would list again.
+     */
     private static void expire(ServerWebSocket watch) {
         watch.writeTextMessage(BOOKMARK).onComplete(written -> watch.close());
     }

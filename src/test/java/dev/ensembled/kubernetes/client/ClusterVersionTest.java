@@ -26,7 +26,7 @@ class ClusterVersionTest {
     }
 
     @Test
-    void clusterThatDoesNotTellItsVersionStopsNothing() throws Exception {
+    void unreadableVersionIsTolerated() throws Exception {
         HttpServer api = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         AtomicInteger asked = new AtomicInteger();
         api.createContext("/version", exchange -> {

@@ -10,7 +10,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
-/** What is read from the store is what was put in, although the object itself is not kept. */
+/** The store returns an object equal to the one that was put in, although it does not keep that object. */
 class ReducedStoreTest {
     private static final String KEY = "streaming/kafka-0";
     private static final String POD =
@@ -84,7 +84,7 @@ class ReducedStoreTest {
         assertThat(busy.get(KEY)).isNull();
     }
 
-    /** The informer updates its indexes by what is returned. */
+    /** The informer uses the returned objects to update its indexes. */
     @Test
     void replacedAndRemovedObjectsAreReturned() {
         assertThat(store.put(KEY, pod("1"))).isNull();

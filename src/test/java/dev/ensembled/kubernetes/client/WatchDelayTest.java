@@ -15,7 +15,7 @@ class WatchDelayTest {
     }
 
     @Test
-    void cacheThatStaysBehindIsNotUsed() {
+    void staleCacheIsNotUsed() {
         assertThat(WatchDelay.await(cache::incrementAndGet, version -> false)).isEmpty();
     }
 

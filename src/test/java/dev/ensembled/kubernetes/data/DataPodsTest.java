@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The pods that copy and replace data, of ensembles that ensembled created or adopted. */
+/** The pods that copy and replace data, for both created and adopted ensembles. */
 class DataPodsTest {
     private static final String SPEC =
             """
@@ -63,7 +63,7 @@ class DataPodsTest {
         StatefulSet set = object(manifests, StatefulSet.class);
         DataPods pods = DataPods.of(desired, set, "uid-of-kafka");
 
-        // The copy is made by no pod of the ensemble, and the servers accept it
+        // The copying pod is not a member of the ensemble, but the servers accept its connections
         Membership committed = desired.membership();
         List<Pod> servers = List.of(server("zookeeper:3.9.9", "False"), server("zookeeper:3.9.4", "True"));
         Pod copying = pods.copying(committed.withTlsOnly(committed.ids()), servers);

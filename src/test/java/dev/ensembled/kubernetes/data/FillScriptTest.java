@@ -15,14 +15,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the script for the volumes of a server does with what it finds there. */
+/** How the fill script treats the existing content of a server's volumes. */
 @Tag("integration")
 class FillScriptTest {
     @TempDir
     Path dir;
 
     @BeforeEach
-    void haveFormerData() throws IOException {
+    void writeOldData() throws IOException {
         write("start-permit", "bootstrap\nserver.2=b\nserver.3=c\n");
         write("data/version-2/snapshot.1", "former");
         write("data/version-2/acceptedEpoch", "4");
@@ -33,7 +33,7 @@ class FillScriptTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"datalog", "data"})
-    void snapshotReplacesTheDataAlsoAfterAnAttemptThatWasNotUsed(String log) throws Exception {
+    void snapshotReplacesTheDataEvenAfterAnAbandonedAttempt(String log) throws Exception {
         write(log + "/version-2/log.1", "former log");
 
         assertThat(fill(log, "5", "first", 5, 2000)).isEmpty();
@@ -54,7 +54,7 @@ class FillScriptTest {
     }
 
     @Test
-    void snapshotThatEndsEarlyChangesNothing() throws Exception {
+    void truncatedSnapshotChangesNothing() throws Exception {
         assertThat(fill("datalog", "5", "first", 6, 1000))
                 .isEqualTo("only 5 of 6 bytes of the backup have been received\n");
 
@@ -62,7 +62,7 @@ class FillScriptTest {
         assertThat(dir.resolve("data/myid")).hasContent("1");
     }
 
-    /** Returns what the script reports. The end of its input arrives only if content is missing. */
+    /** Runs the script and returns its report. Its input is closed only if content is missing. */
     private String fill(String log, String zxid, String content, int bytes, int epoch) throws Exception {
         ProcessBuilder builder = new ProcessBuilder(
                 "bash",

@@ -41,20 +41,20 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Replicas that share a Lease in a real cluster, with the rights of the component high-availability and no others. */
+/** Replicas that share a Lease in a real cluster, with only the RBAC permissions of the high-availability component. */
 @Tag("api-server")
 class KubernetesLeaseIT {
     private static final Path COMPONENT = Path.of("../k8s/components/high-availability/lease.yaml");
     private static final String LEASE = "ensembled-leader";
     private static final LeaseTimes TIMES =
             new LeaseTimes(Duration.ofSeconds(4), Duration.ofSeconds(2), Duration.ofSeconds(1), Duration.ofMillis(200));
-    private static final Duration LONG = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final KubernetesClient administrator = KubernetesClients.of(Config.autoConfigure(null));
     private final String namespace = "it-" + UUID.randomUUID().toString().substring(0, 8);
     private final List<Replica> replicas = new ArrayList<>();
 
-    /** A replica, and what it was told. */
+    /** A replica that records its notifications. */
     private final class Replica implements Leadership.Listener {
         private final LeaseLeadership leadership;
         private final List<Hint> hints = new CopyOnWriteArrayList<>();
@@ -107,7 +107,7 @@ class KubernetesLeaseIT {
                         .endMetadata()
                         .build())
                 .create();
-        // Kustomize adds the namespace of the subject, which is at the end
+        // Kustomize would add the subject's namespace, which goes at the end of the file
         String component = Files.readString(COMPONENT)
                         .replace("ensembled-system", namespace)
                         .stripTrailing() + "\n    namespace: " + namespace;
@@ -131,21 +131,21 @@ class KubernetesLeaseIT {
     }
 
     @Test
-    void oneOfTwoLeadsAndHandsOverAtOnceWhenItEnds() {
+    void leaderHandsOverImmediatelyOnShutdown() {
         // Given a lease that does not expire during this test
         LeaseTimes longer = new LeaseTimes(Duration.ofHours(1), TIMES.renewWithin(), TIMES.call(), TIMES.retry());
         Replica first = new Replica("first", longer);
-        await("the first one leads").atMost(LONG).until(first::mayAct);
+        await("the first one leads").atMost(TIMEOUT).until(first::mayAct);
         Replica second = new Replica("second", longer);
         await("the second one follows")
-                .atMost(LONG)
+                .atMost(TIMEOUT)
                 .until(() -> second.leadership.leader().equals(Optional.of("first")));
-        await().during(Duration.ofSeconds(3)).atMost(LONG).until(() -> first.mayAct() && !second.mayAct());
+        await().during(Duration.ofSeconds(3)).atMost(TIMEOUT).until(() -> first.mayAct() && !second.mayAct());
 
         first.leadership.close(true);
 
         assertThat(first.mayAct()).isFalse();
-        await("the second one leads").atMost(LONG).until(second::mayAct);
+        await("the second one leads").atMost(TIMEOUT).until(second::mayAct);
         LeaseSpec lease = administrator
                 .leases()
                 .inNamespace(namespace)
@@ -157,45 +157,45 @@ class KubernetesLeaseIT {
     }
 
     @Test
-    void leaseOfAReplicaThatEndedWithoutAWordIsTakenOverWhenItHasExpired() {
+    void crashedLeadersLeaseIsTakenOverAfterItExpires() {
         Replica first = new Replica("first");
-        await("the first one leads").atMost(LONG).until(first::mayAct);
+        await("the first one leads").atMost(TIMEOUT).until(first::mayAct);
         Replica second = new Replica("second");
         await("the second one follows")
-                .atMost(LONG)
+                .atMost(TIMEOUT)
                 .until(() -> second.leadership.leader().isPresent());
 
         long ended = System.nanoTime();
         first.leadership.close(false);
         await("the second one leads")
-                .atMost(LONG)
+                .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(50))
                 .until(second::mayAct);
 
-        // The last renewal was at most one pause before the end
+        // The last renewal was at most one retry interval before the replica stopped
         assertThat(Duration.ofNanos(System.nanoTime() - ended))
                 .isGreaterThan(TIMES.duration().minus(TIMES.retry().multipliedBy(3)));
     }
 
     @Tag("long")
     @Test
-    void slowApiServerStopsNoLeaderAndTwoNeverAct() {
+    void slowApiServerNeitherStopsTheLeaderNorLetsTwoAct() {
         try (ApiProxy api = new ApiProxy(namespace);
                 ApiLink slow = new ApiLink(api);
                 ApiLink other = new ApiLink(api)) {
-            // Given an API server that answers each replica after 3 s, then one leads without a pause
+            // Given an API server that responds to each replica after 3 s, then one replica leads without interruption
             slow.delayAnswers(Duration.ofSeconds(3));
             other.delayAnswers(Duration.ofSeconds(3));
             Replica first = new Replica("first", LeaseTimes.DEFAULT, KubernetesClients.of(slow.config()));
-            await("the first one leads").atMost(LONG).until(first::mayAct);
+            await("the first one leads").atMost(TIMEOUT).until(first::mayAct);
             Replica second = new Replica("second", LeaseTimes.DEFAULT, KubernetesClients.of(other.config()));
-            await().during(Duration.ofSeconds(20)).atMost(LONG).until(() -> first.mayAct() && !second.mayAct());
+            await().during(Duration.ofSeconds(20)).atMost(TIMEOUT).until(() -> first.mayAct() && !second.mayAct());
 
-            // When the leader is cut off, and the other replica gets its answers at once
+            // When the leader is cut off, and the other replica gets immediate responses
             slow.cut();
             other.delayAnswers(Duration.ZERO);
             AtomicLong lastPermitted = new AtomicLong(System.nanoTime());
-            await("the second one leads").atMost(LONG.multipliedBy(2)).until(() -> {
+            await("the second one leads").atMost(TIMEOUT.multipliedBy(2)).until(() -> {
                 long now = System.nanoTime();
                 if (first.mayAct()) {
                     lastPermitted.set(now);
@@ -203,40 +203,40 @@ class KubernetesLeaseIT {
                 return second.mayAct();
             });
 
-            // Then the last call that the leader could begin is over before the other one leads
+            // Then the leader's last permitted call has finished before the other replica takes over
             assertThat(Duration.ofNanos(System.nanoTime() - lastPermitted.get()))
                     .isGreaterThan(LeaseTimes.DEFAULT.call());
             slow.repair();
-            await("the first one has lost").atMost(LONG).until(() -> first.lost);
+            await("the first one has lost").atMost(TIMEOUT).until(() -> first.lost);
         }
     }
 
     @Test
-    void leaderWhoseLeaseAnotherReplicaHoldsHasLost() {
+    void leaderStepsDownWhenAnotherReplicaHoldsTheLease() {
         Replica first = new Replica("first");
-        await("the first one leads").atMost(LONG).until(first::mayAct);
+        await("the first one leads").atMost(TIMEOUT).until(first::mayAct);
 
         administrator.leases().inNamespace(namespace).withName(LEASE).edit(lease -> {
             lease.getSpec().setHolderIdentity("another");
             return lease;
         });
 
-        await("it has lost").atMost(LONG).until(() -> first.lost);
+        await("it has lost").atMost(TIMEOUT).until(() -> first.lost);
         assertThat(first.mayAct()).isFalse();
     }
 
     @Test
     void hintReachesTheLeader() {
         Replica first = new Replica("first");
-        await("the first one leads").atMost(LONG).until(first::mayAct);
+        await("the first one leads").atMost(TIMEOUT).until(first::mayAct);
         Replica second = new Replica("second");
 
         Hint hint = new Hint(Hint.Kind.FETCH, "default");
         second.leadership.pass(hint);
-        await("the hint arrives").atMost(LONG).until(() -> first.hints.equals(List.of(hint)));
+        await("the hint arrives").atMost(TIMEOUT).until(() -> first.hints.equals(List.of(hint)));
         second.leadership.pass(new Hint(Hint.Kind.PULL_REQUESTS, "team-a"));
         second.leadership.pass(hint);
-        await("all hints arrive").atMost(LONG).until(() -> first.hints.size() == 3);
+        await("all hints arrive").atMost(TIMEOUT).until(() -> first.hints.size() == 3);
         assertThat(first.mayAct()).isTrue();
         assertThat(first.hints).contains(new Hint(Hint.Kind.PULL_REQUESTS, "team-a"));
     }
@@ -247,8 +247,8 @@ class KubernetesLeaseIT {
         Replica first = new Replica("first");
         Replica second = new Replica("second");
 
-        await("one leads").atMost(LONG).until(() -> first.mayAct() || second.mayAct());
-        await().during(Duration.ofSeconds(2)).atMost(LONG).until(() -> first.mayAct() != second.mayAct());
+        await("one leads").atMost(TIMEOUT).until(() -> first.mayAct() || second.mayAct());
+        await().during(Duration.ofSeconds(2)).atMost(TIMEOUT).until(() -> first.mayAct() != second.mayAct());
         Lease other = new LeaseBuilder()
                 .withNewMetadata()
                 .withName("other")
@@ -262,7 +262,7 @@ class KubernetesLeaseIT {
     }
 
     @Test
-    void underAnEarlierRoleAMissingLeaseIsReportedAndAnExistingOneIsUsed() {
+    void olderRoleUsesAnExistingLeaseAndReportsAMissingOne() {
         administrator
                 .rbac()
                 .roles()
@@ -273,18 +273,18 @@ class KubernetesLeaseIT {
                     return role;
                 });
         Replica first = new Replica("first");
-        await("it leads").atMost(LONG).until(first::mayAct);
+        await("it leads").atMost(TIMEOUT).until(first::mayAct);
 
         administrator.leases().inNamespace(namespace).withName(LEASE).delete();
 
-        await("reported").atMost(LONG).untilAsserted(() -> assertThat(
+        await("reported").atMost(TIMEOUT).untilAsserted(() -> assertThat(
                         first.leadership.problem().orElse(""))
                 .contains("Lease " + namespace + "/ensembled-leader", "apply the Role ensembled-lease"));
-        await("it stops acting").atMost(LONG).until(() -> !first.mayAct());
+        await("it stops acting").atMost(TIMEOUT).until(() -> !first.mayAct());
     }
 
     @Test
-    void withoutTheRightTheReasonSaysWhichRole() {
+    void missingPermissionNamesTheRole() {
         administrator
                 .rbac()
                 .roleBindings()
@@ -292,14 +292,14 @@ class KubernetesLeaseIT {
                 .withName("ensembled-lease")
                 .delete();
         try (KubernetesLease lease = new KubernetesLease(client(), namespace, LEASE)) {
-            await("the API server has noticed").atMost(LONG).untilAsserted(() -> assertThatIOException()
+            await("the API server has noticed").atMost(TIMEOUT).untilAsserted(() -> assertThatIOException()
                     .isThrownBy(lease::read)
                     .withMessageContaining("apply the Role ensembled-lease"));
         }
     }
 
     @Test
-    void clientSendsNoChangeWhileTheFenceRefuses() {
+    void clientSendsNoWriteWhileFenced() {
         ConfigMap map = new ConfigMapBuilder()
                 .withNewMetadata()
                 .withNamespace(namespace)

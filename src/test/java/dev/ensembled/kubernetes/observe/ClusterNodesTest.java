@@ -94,7 +94,7 @@ class ClusterNodesTest {
         "topology.kubernetes.io/zone,     empty,",
         "topology.ebs.csi.aws.com/zone,   empty,"
     })
-    void onlyAVolumeOfOneMissingNodeIsLost(String key, String value, String missing) {
+    void volumeIsLostOnlyIfBoundToASingleMissingNode(String key, String value, String missing) {
         NodeSelector affinity = selector("key: %s, operator: In, values: [%s]".formatted(key, value));
 
         assertThat(CLUSTER.missingNodeOf(affinity)).isEqualTo(Optional.ofNullable(missing));
@@ -119,7 +119,7 @@ class ClusterNodesTest {
     }
 
     @Test
-    void drainIsRememberedAndAParkedNodeIsNone() {
+    void drainIsRememberedButAParkedNodeDoesNotCount() {
         String cordoned = "unschedulable: true, taints: [{key: node.kubernetes.io/unschedulable, effect: NoSchedule,"
                 + " timeAdded: '%s'}]";
         ClusterNodes first = list(
@@ -139,7 +139,7 @@ class ClusterNodesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"taints: [{key: karpenter.sh/disrupted, effect: NoSchedule}]", "unschedulable: true"})
-    void drainWithoutATimeCountsForAnHourAfterItWasFirstSeen(String draining) {
+    void drainWithoutATimestampCountsForAnHourAfterItWasFirstSeen(String draining) {
         Node stuck = node("stuck", "", draining);
         Instant lastCounted = NOW.plusSeconds(3599);
         Instant nextDay = NOW.plusSeconds(86_400);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminatedBuilder;
 import org.junit.jupiter.api.Test;
 
-/** What a reason quotes from the message of a container that has ended. */
+/** Which parts of a container's termination message are quoted in a reason. */
 class ContainerEndTest {
     private static final String ROUTINE =
             """

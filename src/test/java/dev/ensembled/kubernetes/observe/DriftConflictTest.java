@@ -20,7 +20,7 @@ class DriftConflictTest {
     }
 
     @Test
-    void repairsThatAreFarApartAreNoConflict() {
+    void infrequentRepairsAreNotAConflict() {
         repair(10, Duration.ofMinutes(6));
 
         assertThat(conflict.isInConflict("Service/kafka")).isFalse();
@@ -41,7 +41,7 @@ class DriftConflictTest {
     }
 
     @Test
-    void endedConflictIsForgotten() {
+    void resolvedConflictIsForgotten() {
         repair(3, Duration.ZERO);
         clock.advance(Duration.ofMinutes(21));
 

@@ -20,7 +20,7 @@ class FormerOwnerTest {
     }
 
     @Test
-    void ownersAreNamedWithTheWayInWhichTheyGiveTheObjectsUp() {
+    void ownersAreNamedWithHandoverInstructions() {
         ObjectMetaBuilder ofHelm = metadata().addToAnnotations("meta.helm.sh/release-name", "solr");
         Service service = new ServiceBuilder().withMetadata(ofHelm.build()).build();
 
@@ -40,7 +40,7 @@ class FormerOwnerTest {
     }
 
     @Test
-    void onlyAControllerOwnsByReference() {
+    void onlyAControllerReferenceCountsAsAnOwner() {
         ObjectMetaBuilder owned = metadata()
                 .addNewOwnerReference()
                 .withApiVersion("zookeeper.pravega.io/v1beta1")
@@ -56,7 +56,7 @@ class FormerOwnerTest {
     }
 
     @Test
-    void theOperatorMustNotDeleteTheVolumesLater() {
+    void instructionsKeepTheOldOperatorFromDeletingVolumes() {
         assertThat(owner(metadata()
                         .addNewOwnerReference()
                         .withApiVersion("zookeeper.pravega.io/v1beta1")
@@ -70,9 +70,9 @@ class FormerOwnerTest {
                                         + " --patch '{\"metadata\":{\"finalizers\":null}}'"));
     }
 
-    /** Argo CD before 3.0 has no mark of its own. */
+    /** Argo CD before 3.0 has no label or annotation of its own. */
     @Test
-    void theInstanceIsAMarkOfArgoOnlyIfArgoHasSetIt() {
+    void instanceLabelIndicatesArgoOnlyIfArgoSetIt() {
         ObjectMetaBuilder labelled = metadata().addToLabels("app.kubernetes.io/instance", "search");
         assertThat(owner(labelled)).isEmpty();
 

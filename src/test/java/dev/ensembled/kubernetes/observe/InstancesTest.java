@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Managed fields as Kubernetes 1.34 with a mutating webhook recorded them, with their times. */
+/** Uses managed fields and timestamps that were recorded from Kubernetes 1.34 with a mutating webhook. */
 class InstancesTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String TEMPLATE = "docker.io/library/zookeeper:3.9.5";
@@ -31,7 +31,7 @@ class InstancesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"kube-controller-manager", "k3s", "kubelite", "some-distribution"})
-    void imageSetByAWebhookAtCreationIsNoEdit(String creator) throws JsonProcessingException {
+    void imageSetByAWebhookAtCreationIsNotAnEdit(String creator) throws JsonProcessingException {
         // Given a slow webhook: the pod's creation time is a second after its fields were recorded
         Instance instance = instance("mirror.example/zookeeper:3.9.5", update(creator, "12:59:19", OWNS_ALL));
 
@@ -41,8 +41,8 @@ class InstancesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"kube-controller-manager", "k3s"})
-    void podThatAnotherSetAdoptedIsNoEdit(String creator) throws JsonProcessingException {
-        // Its creator has written again later, so that its entry is much younger than the pod
+    void adoptionByANewStatefulSetIsNotAnEdit(String creator) throws JsonProcessingException {
+        // The creator has written again since, so its entry is much newer than the pod
         assertThat(instance("mirror.example/zookeeper:3.9.5", update(creator, "14:00:00", OWNS_ALL))
                         .revision())
                 .isEqualTo("r-1");
@@ -70,7 +70,7 @@ class InstancesTest {
     }
 
     @Test
-    void imageRewrittenByAWebhookDuringOurPermitIsNoEdit() throws JsonProcessingException {
+    void imageRewrittenByAWebhookDuringOurPermitIsNotAnEdit() throws JsonProcessingException {
         assertThat(instance(
                                 "mirror.example/zookeeper:3.9.5",
                                 update("k3s", "12:59:19", OWNS_ALL_BUT_THE_IMAGE) + ","
@@ -80,14 +80,13 @@ class InstancesTest {
     }
 
     @Test
-    void podWithoutARecordCountsAsUnedited() throws JsonProcessingException {
+    void podWithoutManagedFieldsCountsAsUnedited() throws JsonProcessingException {
         assertThat(instance("mirror.example/zookeeper:3.9.5", "").revision()).isEqualTo("r-1");
     }
 
     @ParameterizedTest
     @CsvSource({"12:50:00, 12:59:20", "12:59:40, 12:59:40"})
-    void podIsNotUnreadyForLongerThanItExistsWhateverItsNodesClockSays(String changed, String since)
-            throws JsonProcessingException {
+    void unreadyTimeNeverPrecedesCreationDespiteClockSkew(String changed, String since) throws JsonProcessingException {
         Pod pod = pod("zookeeper:3.9.5", "");
         pod.setStatus(new PodStatusBuilder()
                 .addNewCondition()

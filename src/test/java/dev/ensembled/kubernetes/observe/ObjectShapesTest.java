@@ -25,7 +25,7 @@ class ObjectShapesTest {
     private static final String SPEC =
             "{\"version\":\"3.9.5\",\"voters\":3,\"storage\":{\"size\":\"10Gi\",\"storageClassName\":\"fast\"}}";
 
-    /** As after a daemon that was killed when it had recreated the StatefulSet, and before it released the claims. */
+    /** Simulates a daemon that was killed after it recreated the StatefulSet, but before it released the PVCs. */
     @ParameterizedTest
     @CsvSource({
         "fast, 10Gi,  '',    false",
@@ -34,7 +34,7 @@ class ObjectShapesTest {
         "fast, 300Gi, pvc-1, false",
         "gp2,  10Gi,  pvc-1, false"
     })
-    void statefulSetLagsWhileAnEmptyClaimIsFromFormerTemplates(
+    void statefulSetLagsWhileAnUnboundPvcIsFromAnOldTemplate(
             String storageClass, String size, String volume, boolean lags) throws Exception {
         Desired desired = desired(SPEC);
         StatefulSet set = created(desired);
@@ -44,9 +44,9 @@ class ObjectShapesTest {
                 .isEqualTo(lags);
     }
 
-    /** As after the revert of a log volume whose PVCs a quota has rejected in part. */
+    /** Simulates the revert of a log volume after a quota rejected some of its PVCs. */
     @Test
-    void emptyLogClaimThatIsLeftOverDoesNotMakeTheStatefulSetLag() throws Exception {
+    void leftoverUnboundLogPvcDoesNotMakeTheStatefulSetLag() throws Exception {
         Desired desired = desired(SPEC);
         StatefulSet set = created(desired);
 
@@ -56,7 +56,7 @@ class ObjectShapesTest {
 
     @ParameterizedTest
     @CsvSource({"'', true", "pvc-1, false"})
-    void logVolumeOfAStartingServerIsDroppedOnlyWhileItsClaimHasNoVolume(String volume, boolean lags) throws Exception {
+    void startingServersLogVolumeIsDroppedOnlyWhileUnbound(String volume, boolean lags) throws Exception {
         String single = "{\"version\":\"3.9.5\",\"voters\":1";
         StatefulSet set = created(desired(single + ",\"storage\":{\"log\":{\"size\":\"1Gi\"}}}"));
         List<Pod> pods = List.of(new StatefulSetPods(set).pod("kafka-0"));

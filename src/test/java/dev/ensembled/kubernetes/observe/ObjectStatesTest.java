@@ -42,25 +42,25 @@ class ObjectStatesTest {
     private static final String IMAGE_OF =
             "{\"f:spec\":{\"f:template\":{\"f:spec\":{\"f:containers\":{\"k:{\\\"name\\\":\\\"zookeeper\\\"}\":{\".\":{},\"f:image\":{}}}}}}}";
 
-    private final DriftConflict contest = new DriftConflict(FakeClock.at(Instant.EPOCH));
+    private final DriftConflict conflict = new DriftConflict(FakeClock.at(Instant.EPOCH));
     private final List<PersistentVolumeClaim> claims = new ArrayList<>();
     private final List<ConfigMap> configMaps = new ArrayList<>();
     private ObjectNames names = NAMES;
-    private Manifests wanted;
+    private Manifests manifests;
     private StatefulSet set;
     private PodDisruptionBudget budget;
 
     @BeforeEach
-    void asApplied() throws JsonProcessingException {
+    void applyManifests() throws JsonProcessingException {
         EnsembleSpec spec = JSON.readValue("{\"version\":\"3.9.5\",\"voters\":3}", EnsembleSpec.class);
-        wanted = Manifests.of(Desired.of(NAMES.id(), spec, 1));
+        manifests = Manifests.of(Desired.of(NAMES.id(), spec, 1));
         set = of(StatefulSet.class).get(0);
         budget = of(PodDisruptionBudget.class).get(0);
         configMaps.addAll(of(ConfigMap.class));
     }
 
     @Test
-    void claimWithoutTheOptOutOfPruningIsOutdated() {
+    void pvcWithoutThePruningOptOutIsOutdated() {
         claims.add(claim("data-kafka-zk-0", Map.of()));
         claims.add(claim("data-kafka-zk-1", OptOut.OF_OBJECTS));
         claims.add(claim("somebody-elses", Map.of()));
@@ -75,7 +75,7 @@ class ObjectStatesTest {
     }
 
     @Test
-    void claimWithoutALabelOfTheResourceIsOutdated() {
+    void pvcMissingAResourceLabelIsOutdated() {
         names = new ObjectNames(NAMES.id(), Optional.empty(), new TreeMap<>(Map.of("team", "payments")));
         claims.add(claim("data-kafka-zk-0", OptOut.OF_OBJECTS));
 
@@ -105,16 +105,16 @@ class ObjectStatesTest {
         PersistentVolumeClaim claim = claim("data-kafka-zk-0", Map.of());
         claims.add(claim);
         for (int i = 0; i < DriftConflict.REPAIRS; i++) {
-            contest.repaired(RecentWrites.key(NAMES, claim));
+            conflict.repaired(RecentWrites.key(NAMES, claim));
         }
 
         assertThat(notCurrent()).extracting(ObjectState::state).containsExactly(State.DRIFT_CONFLICT);
     }
 
     @Test
-    void whatStopsServersIsRepairedHoweverOftenTheStatefulSetWasEdited() throws JsonProcessingException {
+    void driftThatStopsServersIsRepairedDespiteAConflict() throws JsonProcessingException {
         for (int i = 0; i < DriftConflict.REPAIRS; i++) {
-            contest.repaired(RecentWrites.key(NAMES, "StatefulSet", "kafka-zk"));
+            conflict.repaired(RecentWrites.key(NAMES, "StatefulSet", "kafka-zk"));
         }
         StatefulSet edited = rewritten("kubectl-set", "Update");
         set = edited;
@@ -131,14 +131,14 @@ class ObjectStatesTest {
     }
 
     @Test
-    void webhookChangeOfThePodTemplateIsNoDrift() throws JsonProcessingException {
+    void webhookChangeToThePodTemplateIsNotDrift() throws JsonProcessingException {
         set = rewritten("ensembled", "Apply");
 
         assertThat(notCurrent()).isEmpty();
     }
 
     @Test
-    void manualChangeOfThePodTemplateIsDrift() throws JsonProcessingException {
+    void manualChangeToThePodTemplateIsDrift() throws JsonProcessingException {
         set = rewritten("kubectl-set", "Update");
 
         assertThat(notCurrent())
@@ -162,7 +162,7 @@ class ObjectStatesTest {
     }
 
     @Test
-    void webhookChangeOfTheBudgetIsDriftOnlyIfFewerServersAreProtected() throws JsonProcessingException {
+    void webhookChangeToThePdbIsDriftOnlyIfFewerServersAreProtected() throws JsonProcessingException {
         budget = rewrittenBudget("unhealthyPodEvictionPolicy", "AlwaysAllow");
         assertThat(notCurrent()).isEmpty();
 
@@ -199,15 +199,15 @@ class ObjectStatesTest {
     private List<ObjectState> notCurrent() {
         EnsembleObjects live = new EnsembleObjects(
                 configMaps, of(Service.class), List.of(budget), List.of(), Optional.ofNullable(set), List.of(), claims);
-        return new ObjectStates(names, live, true, false, contest)
-                .of(wanted).stream()
+        return new ObjectStates(names, live, true, false, conflict)
+                .of(manifests).stream()
                         .filter(state -> state.state() != State.CURRENT)
                         .map(state -> state.in(ObjectVersion.NONE))
                         .toList();
     }
 
     private <T extends HasMetadata> List<T> of(Class<T> kind) {
-        return wanted.objects().stream()
+        return manifests.objects().stream()
                 .filter(kind::isInstance)
                 .map(ObjectStatesTest::copy)
                 .map(kind::cast)

@@ -44,17 +44,17 @@ class PodEventsTest {
     }
 
     @Test
-    void missingPodIsExplainedByItsOwnNewRefusalOrByTheOrdinalThatBlocksIt() {
+    void missingPodIsExplainedByItsOwnRejectionOrByABlockingOrdinal() {
         Instant since = Instant.parse("2026-01-01T00:00:05.500Z");
         Event old = refusal("kafka-1", "2026-01-01T00:00:04Z");
-        Event ofAnother = refusal("kafka-11", "2026-01-01T00:00:07Z");
+        Event forOtherPod = refusal("kafka-11", "2026-01-01T00:00:07Z");
         Event first = refusal("kafka-1", "2026-01-01T00:00:05Z");
         Event last = refusal("kafka-1", "2026-01-01T00:00:06Z");
 
-        assertThat(PodEvents.creationFailure("kafka-1", since, List.of(old, last, first, ofAnother, UNMOUNTED)))
+        assertThat(PodEvents.creationFailure("kafka-1", since, List.of(old, last, first, forOtherPod, UNMOUNTED)))
                 .contains(last);
-        assertThat(PodEvents.creationFailure("kafka-1", since, List.of(old, ofAnother, UNMOUNTED)))
-                .contains(ofAnother);
+        assertThat(PodEvents.creationFailure("kafka-1", since, List.of(old, forOtherPod, UNMOUNTED)))
+                .contains(forOtherPod);
         assertThat(PodEvents.creationFailure("kafka-1", since, List.of(old, UNMOUNTED)))
                 .isEmpty();
     }

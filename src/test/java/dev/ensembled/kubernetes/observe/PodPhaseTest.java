@@ -57,7 +57,7 @@ class PodPhaseTest {
                 "{conditions: [{type: Ready, status: 'False'}, {type: ContainersReady, status: 'False'}],"
                         + " containerStatuses: [{name: zookeeper, state: {running: {}}}]} | RUNNING | '' | ''",
             })
-    void podPhaseUsesTheReasonsOfKubernetes(String status, Phase phase, String reason, String message)
+    void podPhaseUsesKubernetesReasons(String status, Phase phase, String reason, String message)
             throws JsonProcessingException {
         assertThat(PodPhase.of(pod("{name: kafka-0}", "{nodeName: node-1}", status), NOW))
                 .isEqualTo(new PodPhase(phase, reason, message));
@@ -106,7 +106,7 @@ class PodPhaseTest {
         "2026-01-01T00:00:50Z, TERMINATING",
         "2026-01-01T00:00:40Z, UNKNOWN"
     })
-    void aPodThatDoesNotGoInTimeIsUnknownAndNotGone(String deletion, Phase phase) throws JsonProcessingException {
+    void podStuckInTerminatingIsUnknown(String deletion, Phase phase) throws JsonProcessingException {
         Pod pod = pod(
                 "{name: kafka-0, deletionTimestamp: '" + deletion + "'}",
                 "{nodeName: node-1}",
@@ -139,7 +139,8 @@ class PodPhaseTest {
 
     @ParameterizedTest(name = "not ready since {0}")
     @CsvSource({"00:00:00, true", "00:00:40, false"})
-    void formerContainerCountsUntilThePodHasBeenReady(String unready, boolean starting) throws JsonProcessingException {
+    void previousContainerCountsUntilThePodHasBeenReady(String unready, boolean starting)
+            throws JsonProcessingException {
         Pod pod = pod(
                 "{name: kafka-0}",
                 "{nodeName: node-1}",

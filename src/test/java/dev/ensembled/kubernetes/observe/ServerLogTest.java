@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What is read from a server's log. */
+/** Parsing a server's log, and throttling the reads. */
 class ServerLogTest {
 
     @Test
@@ -40,7 +40,7 @@ class ServerLogTest {
 
     /** A fleet has thousands of pods, and the daemon sees all of them at once when it starts. */
     @Test
-    void allPodsAreAskedAboutRarelyAndNotAtOnce() {
+    void routineLookupsAreRareAndSpreadOut() {
         FakeClock clock = FakeClock.at(Instant.EPOCH);
         ThrottledLookup<Integer> lookup = new ThrottledLookup<>(clock, Duration.ofMinutes(5));
         AtomicInteger asked = new AtomicInteger();
@@ -60,7 +60,7 @@ class ServerLogTest {
     }
 
     @Test
-    void aLogWithoutSuchALineSaysNothing() {
+    void logWithoutAProgressLineReportsNothing() {
         assertThat(ServerLog.moved("")).isEmpty();
         assertThat(ServerLog.moved("LOOKING\nensembled: not serving yet, and moves data: many bytes\n"))
                 .isEmpty();

@@ -21,7 +21,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** When names are looked up, and when a failure counts; {@code DnsOutageIT} has the real resolver. */
+/** When names are looked up, and when a failure counts. {@code DnsOutageIT} tests the real resolver. */
 @Timeout(60)
 class ServerNamesTest {
     private static final ObjectNames NAMES = new ObjectNames(new EnsembleId("streaming", "kafka"));
@@ -61,7 +61,7 @@ class ServerNamesTest {
     }
 
     @Test
-    void namesThatNeverResolvedSayNothing() {
+    void failuresAreIgnoredUntilANameHasResolved() {
         dns = host -> false;
 
         assertThat(fresh()).isEmpty();
@@ -70,7 +70,7 @@ class ServerNamesTest {
     }
 
     @Test
-    void eachFreshObservationLooksAllNamesUp() {
+    void everyFreshObservationLooksUpAllNames() {
         resolveOnce();
 
         dns = host -> true;
@@ -91,7 +91,7 @@ class ServerNamesTest {
     }
 
     @Test
-    void cachedObservationLooksUpOnlyWhileAPodIsNotReadyAndNotTheNameOfANewPod() {
+    void cachedObservationLooksUpOnlyWhileAPodIsUnreadyAndSkipsNewPods() {
         resolveOnce();
         dns = host -> false;
         assertThat(names.unresolved(NAMES, READY, ReadMode.CACHED)).isEmpty();

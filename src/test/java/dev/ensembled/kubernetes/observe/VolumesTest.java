@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a claim's status reports about a volume. */
+/** How a PVC's status is converted to a volume. */
 class VolumesTest {
     private static final ObjectNames NAMES = new ObjectNames(new EnsembleId("streaming", "kafka"));
     private static final Instant NOW = Instant.parse("2026-01-01T00:10:00Z");
@@ -35,20 +35,20 @@ class VolumesTest {
     }
 
     @Test
-    void sizesAreThoseOfTheClaimAndItsMemberFollowsFromItsName() throws JsonProcessingException {
+    void sizesAndMemberAreTakenFromThePvc() throws JsonProcessingException {
         assertThat(volume("")).isEqualTo(Volume.of("data-kafka-1", "data", 2, 2 * GIB, GIB));
     }
 
     @ParameterizedTest(name = "{0} {1} since {2}")
     @CsvSource({
         "FileSystemResizePending, True, 2026-01-01T00:07:59Z, 2026-01-01T00:09:59Z",
-        // A kubelet may still grow it under the running server.
+        // The kubelet may still expand the file system online.
         "FileSystemResizePending, True, 2026-01-01T00:08:01Z,",
         "FileSystemResizePending, False, 2026-01-01T00:01:00Z,",
-        // The storage still works on it; a restart does not help.
+        // The storage backend is still resizing, so a restart does not help.
         "Resizing, True, 2026-01-01T00:01:00Z,"
     })
-    void aFileSystemThatHadItsTimeToGrowNeedsARestart(String type, String status, String since, Instant needsRestart)
+    void overdueFileSystemResizeNeedsARestart(String type, String status, String since, Instant needsRestart)
             throws JsonProcessingException {
         assertThat(volume("{type: %s, status: '%s', lastTransitionTime: '%s'}".formatted(type, status, since))
                         .needsRestartSince())
@@ -56,7 +56,7 @@ class VolumesTest {
     }
 
     @Test
-    void failedGrowthIsReportedWithTheReasonOfTheClaim() throws JsonProcessingException {
+    void failedExpansionIsReportedWithThePvcsReason() throws JsonProcessingException {
         assertThat(volume("{type: Resizing, status: 'True', message: busy},"
                                 + " {type: ControllerResizeError, status: 'True', message: pool is full}")
                         .failure())

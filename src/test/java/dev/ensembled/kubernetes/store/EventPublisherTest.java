@@ -23,7 +23,7 @@ class EventPublisherTest {
     private static final EnsembleId ID = new EnsembleId("streaming", "kafka");
 
     @Test
-    void eventThatCannotBePublishedEndsNoCycleAndIsStillShown() throws Exception {
+    void unpublishableEventDoesNotFailTheCycleAndIsStillShown() throws Exception {
         AtomicInteger requests = new AtomicInteger();
         HttpServer failing = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         failing.createContext("/", exchange -> {

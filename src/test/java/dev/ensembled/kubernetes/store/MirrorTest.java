@@ -65,14 +65,14 @@ class MirrorTest {
     }
 
     @Test
-    void resourceOfAnotherToolGetsTheMirror() {
+    void resourceFromAnotherToolGetsTheMirror() {
         GenericKubernetesResource applied = SERIALIZATION.unmarshal(PLAIN, GenericKubernetesResource.class);
 
         assertThat(stored(applied).spec()).isEqualTo(file(PLAIN, MIRROR).getSpec());
     }
 
     @Test
-    void resourceOfAGitSourceStaysAsAcceptedWithOrWithoutTheMirror() {
+    void resourceFromGitStaysAsAcceptedWithOrWithoutTheMirror() {
         for (Mirror then : List.of(Mirror.NONE, MIRROR)) {
             ZooKeeperEnsemble accepted = file(PLAIN, then);
             String digest = new ResourceReader(SERIALIZATION, Policy.DEFAULT, then).digest(accepted.getSpec());

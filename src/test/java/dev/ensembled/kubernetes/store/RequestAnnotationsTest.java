@@ -48,13 +48,13 @@ class RequestAnnotationsTest {
     }
 
     @Test
-    void requestOfAPersonCounts() {
+    void requestFromAUserCounts() {
         assertThat(requests("kubectl-annotate", "Update").approves(7, 1, true)).isTrue();
         assertThat(requests("kubectl-annotate", "Update").acceptsLoss(7)).isTrue();
     }
 
     @Test
-    void deletionByHandRemovesOnlyWhatGitDoesNotDefine() {
+    void manualDeletionTearsDownOnlyEnsemblesThatGitDoesNotDefine() {
         GenericKubernetesResource resource = resource("ensembled-git", "Apply");
         assertThat(Teardown.wanted(resource, true)).isFalse();
 

@@ -54,7 +54,7 @@ class AuthorityChangeTest {
         Map<String, String> withOld = aspects();
         Map<String, String> next = NEW.issue();
 
-        // The new CA alone is refused
+        // The new CA alone is rejected
         write(next, NEW.pem());
         assertThat(certificates.inUse(desired, Set.of(use)).toString()).contains("put both the old and the new CA");
         ensure(List.of(withOld, withOld));
@@ -75,7 +75,7 @@ class AuthorityChangeTest {
         assertThat(served().isAcceptedBy(first)).isFalse();
         assertThat(served().authorities()).hasSize(2);
 
-        // Then the old CA can go
+        // Then the old CA can be removed
         write(next, NEW.pem());
         ensure(List.of(aspects(), aspects()));
         assertThat(first.isAcceptedBy(served())).isFalse();

@@ -27,15 +27,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Another certificate for the port for clients. */
+/** Replacing the client port's certificate. */
 class CertificateCheckTest {
     private static final ObjectNames NAMES = new ObjectNames(new EnsembleId("streaming", "kafka"));
 
     private static final TestAuthority AUTHORITY = new TestAuthority("first");
-    private static final Map<String, String> PRESENT = AUTHORITY.issue();
+    private static final Map<String, String> CURRENT = AUTHORITY.issue();
 
     @Test
-    void aNewAuthorityAloneWouldLockOutClientsWithACertificate() throws Exception {
+    void newCaAloneWouldLockOutClientsWithACertificate() throws Exception {
         TestAuthority successor = new TestAuthority("second");
         Map<String, String> renewed = new TreeMap<>(successor.issue());
 
@@ -43,12 +43,12 @@ class CertificateCheckTest {
         assertThat(problem(renewed, Authentication.Want)).hasValueSatisfying(reason -> assertThat(reason)
                 .contains("put both the old and the new CA into ca.crt"));
 
-        Map<String, String> both = new TreeMap<>(PRESENT);
+        Map<String, String> both = new TreeMap<>(CURRENT);
         both.put("ca.crt", AUTHORITY.pem() + successor.pem());
         assertThat(problem(both, Authentication.Want)).isEmpty();
     }
 
-    /** As of a public authority, which signs no clients: their authority is another one. */
+    /** Like a certificate from a public CA, which does not sign client certificates. */
     @Test
     void aCertificateForServersOnlyIsRenewed() throws Exception {
         assertThat(problem(
@@ -57,8 +57,8 @@ class CertificateCheckTest {
     }
 
     @Test
-    void aKeyThatZooKeeperCannotReadIsRefused() {
-        Map<String, String> data = new TreeMap<>(PRESENT);
+    void keyThatZooKeeperCannotReadIsRejected() {
+        Map<String, String> data = new TreeMap<>(CURRENT);
         data.put(
                 "tls.key",
                 """
@@ -74,12 +74,11 @@ class CertificateCheckTest {
 
     @ParameterizedTest
     @CsvSource({"3.8.4, true", "3.8.5, false", "3.9.0, false"})
-    void serversThatDoNotReadItAgainAreRestartedForARenewedCertificate(String version, boolean restarted)
-            throws Exception {
+    void serversWithoutHotReloadAreRestartedForARenewedCertificate(String version, boolean restarted) throws Exception {
         Desired desired = Desired.of(
                 NAMES.id(), SpecSketch.of(3).version(version).clientTls(false).build(), 1);
 
-        assertThat(aspects(desired, PRESENT).equals(aspects(desired, AUTHORITY.issue())))
+        assertThat(aspects(desired, CURRENT).equals(aspects(desired, AUTHORITY.issue())))
                 .isNotEqualTo(restarted);
     }
 
@@ -87,7 +86,7 @@ class CertificateCheckTest {
     void onlySecretsThatAnEnsembleNeedsAreRead() throws Exception {
         Desired withoutTls = Desired.of(NAMES.id(), SpecSketch.of(3).build(), 1);
 
-        assertThat(aspects(withoutTls, PRESENT)).isEqualTo(aspects(withoutTls, AUTHORITY.issue()));
+        assertThat(aspects(withoutTls, CURRENT)).isEqualTo(aspects(withoutTls, AUTHORITY.issue()));
     }
 
     private static Map<String, String> aspects(Desired desired, Map<String, String> data) throws Exception {
@@ -97,7 +96,7 @@ class CertificateCheckTest {
                 .aspects();
     }
 
-    /** One Secret; a Role that lists Secrets by their names forbids all others. */
+    /** A store with one Secret. Like a Role that lists Secrets by name, it forbids all others. */
     private record Written(Secret secret) implements SecretStore {
         @Override
         public Optional<Secret> get(String namespace, String name) {
@@ -128,7 +127,7 @@ class CertificateCheckTest {
 
     private static Optional<String> problem(Map<String, String> next, Authentication authentication)
             throws UnusableCertificateException {
-        return problem(next, stores(PRESENT), authentication);
+        return problem(next, stores(CURRENT), authentication);
     }
 
     private static Optional<String> problem(Map<String, String> next, Secret stores, Authentication authentication)
