@@ -8,7 +8,7 @@ import dev.ensembled.reconciler.spec.model.EnsembleStatus.Memory;
 import dev.ensembled.reconciler.spec.model.RestoreSpec;
 import java.util.List;
 
-/** Situations in which a backup, or its restore, is waited for. */
+/** Situations in which the ensemble waits for a backup or a restore. */
 final class BackupMessages {
     private static final RestoreSpec LATEST = new RestoreSpec(null, null, null);
 

@@ -16,8 +16,8 @@ import java.util.TreeSet;
  * A situation in which a gate is closed.
  *
  * @param gate the closed gate
- * @param title the situation, for people
- * @param stalls whether a person must act
+ * @param title a human-readable description of the situation
+ * @param stalls whether a user must act
  * @param shown the gate and the reason in the status
  */
 public record ClosedGate(String gate, String title, boolean stalls, RolloutStatus shown) {
@@ -38,14 +38,14 @@ public record ClosedGate(String gate, String title, boolean stalls, RolloutStatu
         return new ClosedGate(shown.gate(), title, stalls, shown);
     }
 
-    /** What a cycle has reported that did not take its step. */
+    /** The gate that a cycle reports when its step is blocked. */
     static ClosedGate reported(String title, boolean stalls, RolloutStatus shown) {
         return new ClosedGate(shown.gate(), title, stalls, shown);
     }
 
     /**
-     * The gate that holds a replacement or a removal, while the status shows another gate. Fails unless a step is taken
-     * without these gates and none is taken without the others alone.
+     * A gate that holds a replacement or a removal while the status shows a different gate. Fails unless opening all
+     * these gates yields a step, and opening only the other gates does not.
      */
     static ClosedGate behind(String gate, String title, Scene scene, String... others) {
         Set<Gate> left = new TreeSet<>();

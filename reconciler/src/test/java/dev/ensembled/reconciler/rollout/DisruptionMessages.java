@@ -87,7 +87,7 @@ final class DisruptionMessages {
                 .scene();
     }
 
-    /** The status has the same drift of a former instance of member 3. */
+    /** The status records the same drift for an earlier instance of member 3. */
     private static Scene drifted() {
         String drift = "runs version 3.9.4 instead of 3.9.5";
         EnsembleStatus before = EnsembleStatus.empty()

@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Situations in which the platform or a server refuses a step. The module {@code src} has these messages, so each is
- * compared with its sources, except for the values in braces.
+ * Situations in which the platform or a server rejects a step. The daemon module owns these messages, so each is
+ * compared with the daemon's source code, except for the values in braces.
  */
 final class PlatformMessages {
     private static final String LEADER = "{kafka-0:2181}";
@@ -232,7 +232,7 @@ final class PlatformMessages {
         return template.replaceAll("[{}]", "");
     }
 
-    /** The sources, in which each text that is written in several parts is one. */
+    /** The source code, with concatenated string literals joined. */
     private static String sources() {
         try (Stream<Path> files = Files.walk(Golden.projectRoot().resolve("src/main/java"))) {
             return files.filter(file -> file.toString().endsWith(".java"))

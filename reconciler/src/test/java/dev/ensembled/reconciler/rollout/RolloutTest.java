@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The numbered steps of {@link Rollout}. */
+/** The order in which {@link Rollout} applies its rules. */
 public class RolloutTest {
 
     public static Decision decide(Scene scene) {

@@ -34,7 +34,7 @@ final class UnavailableMessages {
                 .toList();
     }
 
-    /** A member of the wanted revision. */
+    /** A member on the desired revision. */
     private static MemberSketch second() {
         return Scene.of(3).member(2);
     }

@@ -56,7 +56,7 @@ class AdoptionTest {
         assertThat(stepOf(adopting(Scene.of(3).wanting("new")))).isInstanceOf(MemberStep.Restart.class);
     }
 
-    /** The servers of the former owner accept no reconfiguration, and the push asks for one. */
+    /** The previous owner's servers accept no reconfiguration, but the push needs one. */
     @ParameterizedTest
     @CsvSource({"3, 0, true", "5, 0, false", "3, 1, false", "1, 0, false", "2, 1, false"})
     void serversAreRestartedBeforeTheMembershipChanges(int voters, int observers, boolean handOff) {
@@ -65,7 +65,7 @@ class AdoptionTest {
         assertThat(roll(scene, 3)).containsExactly("restart member 2", "restart member 3", "restart member 1 (leader)");
     }
 
-    /** Such a server does not know the super user, with whose password the AdminServer takes a snapshot before an upgrade. */
+    /** A pre-upgrade snapshot needs the super user's password, which these servers do not know. */
     @Test
     void serversOfTheFormerOwnerAreNotAskedForASnapshot() {
         Scene scene = adopted(3).spec(spec -> spec.version("3.9.9").config(Map.of("admin.enableServer", "true")));
@@ -73,7 +73,7 @@ class AdoptionTest {
         assertThat(roll(scene, 1)).containsExactly("restart member 2");
     }
 
-    /** A follower of the former owner would ignore a change of the membership, and later elect a leader by the former one. */
+    /** A previous owner's follower would ignore a membership change, and later elect a leader by the old membership. */
     @ParameterizedTest
     @CsvSource({"1, 0", "5, 0", "2, 1"})
     void serversAreRestartedFirstAlsoIfOneThatIsRestartedLeads(int voters, int observers) {

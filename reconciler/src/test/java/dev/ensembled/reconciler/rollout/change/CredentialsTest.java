@@ -30,8 +30,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The super user's password is rotated: a leader that may not know the new one is restarted before it gets a request with
- * it.
+ * Rotation of the super user's password. A leader that may not know the new password is restarted before it gets a
+ * request.
  */
 class CredentialsTest {
 
@@ -189,7 +189,7 @@ class CredentialsTest {
         });
     }
 
-    /** A former leader that handed off the leadership for its restart, and has not been restarted yet. */
+    /** A member that handed off the leadership for its restart, and has not been restarted yet. */
     private static Scene handedOver(int voters) {
         Set<Integer> others = IntStream.rangeClosed(2, voters).boxed().collect(Collectors.toSet());
         Scene scene = Scene.of(voters)

@@ -28,7 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The condition FaultTolerant, and the eviction that restores it. A node's name begins with that of its zone. */
+/**
+ * The FaultTolerant condition, and the eviction that restores it. Each node's name starts with the name of its zone.
+ */
 class FaultToleranceTest {
 
     /** Voters on these nodes, led by the first, with volumes that can move; without a cluster, nodes cannot be read. */

@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Decisions of people: maintenance windows, exceptions from them, and approvals. */
+/** The gates that users control: maintenance windows, their overrides, and approvals. */
 class ManualApprovalTest {
     private static final Window AT_NIGHT = new Window("0 2 * * *", Duration.ofHours(1), "UTC");
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Another version of ZooKeeper, and servers that run another version than the wanted one. */
+/** Changes of the ZooKeeper version, and servers that do not run the desired version. */
 class UpgradeTest {
     private static Scene running(String version, String wanted) {
         Scene scene = Scene.of(3).wanting("new").spec(spec -> spec.version(wanted));
@@ -75,7 +75,7 @@ class UpgradeTest {
         assertThat(decide(scene)).isInstanceOf(Refused.class);
     }
 
-    /** Servers of version 3.9.4 in pods with one image, and a spec of that version with another image. */
+    /** Servers of version 3.9.4, and a spec that keeps the version but changes the image. */
     private static Scene changingImage(String from, String to) {
         Scene scene = running("3.9.4", "3.9.4").spec(spec -> spec.image(to));
         for (int id = 1; id <= 3; id++) {

@@ -37,7 +37,7 @@ class VolumeGrowthTest {
         return Scene.of(voters).spec(spec -> spec.storageSize(size));
     }
 
-    /** The claims of three members request two gibibytes, and the StatefulSet has one. */
+    /** The PVCs of three members request 2 GiB, and the StatefulSet's claim template requests 1 GiB. */
     private static Scene growing(Volume... volumes) {
         Scene scene = sized(3, "2Gi").object("StatefulSet", State.LAGGING);
         List.of(volumes).forEach(scene::volume);
@@ -163,9 +163,9 @@ class VolumeGrowthTest {
     void failedGrowthEndsWithTheRevertOfItsCommit() {
         Volume failing = waiting(1, Optional.empty(), "ControllerResizeError (pool full)");
 
-        // The claim requests two gibibytes without success, and has the size that is wanted again
+        // The PVC failed to grow to 2 GiB, and the spec has returned to its current size
         assertThat(decide(sized("1Gi").volume(failing))).isInstanceOf(Decision.Done.class);
-        // If a smaller growth is wanted, then that is tried instead
+        // If the spec asks for a smaller expansion, that is tried instead
         assertThat(stepOf(sized("1536Mi").volume(failing)))
                 .isInstanceOfSatisfying(EnsembleStep.Expand.class, expand -> assertThat(expand.bytes())
                         .isEqualTo(3 * GIB / 2));

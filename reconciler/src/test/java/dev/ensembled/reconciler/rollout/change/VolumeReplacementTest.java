@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Servers that get volumes of another class, of a smaller size, or in the place of a claim that a person has deleted. */
+/** Servers that get new volumes: of a different class, of a smaller size, or because a user deleted the PVC. */
 public class VolumeReplacementTest {
     private static final long GIB = 1L << 30;
 
@@ -88,7 +88,7 @@ public class VolumeReplacementTest {
         "fast, 5, FORMER, false",
         "fast, 20, FORMER, true",
         "slow, 10, FORMER, true",
-        // Made from the claim templates of the spec: another one would be the same
+        // Created from the spec's claim templates, so a replacement would be identical
         "slow, 10, PRESENT, false",
         "fast, 10, DELETED, true"
     })

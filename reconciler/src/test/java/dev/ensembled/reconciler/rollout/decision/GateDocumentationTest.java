@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Every gate that the status can name has a section of its own, and every link to it arrives there. */
+/** Every gate has its own section in the manual, and every link to it resolves. */
 class GateDocumentationTest {
     private static final Path ROOT = Golden.projectRoot();
     private static final String PAGE = "docs/stalled.md";
@@ -79,7 +79,7 @@ class GateDocumentationTest {
         return link.matcher(text).results().map(found -> found.group(1)).toList();
     }
 
-    /** As GitHub makes them of headings: in lower case, spaces as hyphens, other punctuation removed. */
+    /** Derives anchors from headings as GitHub does: lower case, spaces as hyphens, other punctuation removed. */
     private static List<String> anchors() throws Exception {
         return HEADING.matcher(page())
                 .results()

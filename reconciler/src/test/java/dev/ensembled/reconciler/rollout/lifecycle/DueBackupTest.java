@@ -149,7 +149,7 @@ class DueBackupTest {
                 .isInstanceOf(MemberStep.Restart.class);
     }
 
-    /** A server of 3.5 makes no snapshot that others start from. */
+    /** A 3.5 server cannot produce a snapshot that can be restored. */
     @Test
     void upgradeFromAVersionWithoutBackupsNeedsNone() {
         Scene scene = upgrade(known(TODAY));

@@ -52,7 +52,7 @@ class RestorationTest {
         return isNew().memory(Memory.NOTHING.restoring(from));
     }
 
-    /** Two of three members have lost their disks, and a person wants a backup back. */
+    /** Two of three members have lost their disks, and a user requests a restore. */
     static Scene lost(String request) {
         Scene scene = Scene.of(3)
                 .ledByNobody()

@@ -44,7 +44,7 @@ public class StopTest {
         return Scene.of(3).places(3).spec(spec -> spec.stopped(true));
     }
 
-    /** The stop is recorded, and no pod has ended yet. */
+    /** The stop is recorded, and no pod has terminated yet. */
     public static Scene ending() {
         EnsembleStatus served = EnsembleStatus.empty()
                 .withSanityTested("before")

@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** From the committed membership to the wanted one, one member at a time (docs/invariants.md, rule 8). */
+/** From the committed membership to the desired membership, one member at a time (docs/invariants.md, rule 8). */
 class MembershipTest {
 
     private static EnsembleStep.Reconfigure change(Scene scene) {

@@ -15,12 +15,15 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** No single doubtful answer takes a server down without budgets, windows and approval (docs/invariants.md, rule 3). */
+/** A single doubtful answer never takes a server down past PDBs, windows and approvals (docs/invariants.md, rule 3). */
 class EvidenceTest {
     private static final Instant FOR_A_WHILE = Scene.NOW.minus(Evidence.AGREED_FOR);
     private static final Instant TOO_LONG_AGO = Scene.NOW.minus(Scene.PROGRESS_DEADLINE);
 
-    /** An outdated member 2 and its probe have reported for longer than the progress deadline that it does not serve. */
+    /**
+     * Member 2 is outdated. It and its probe have reported for longer than the progress deadline that it does not
+     * serve.
+     */
     private static Scene denying(int voters) {
         return Scene.of(voters)
                 .wanting("new")

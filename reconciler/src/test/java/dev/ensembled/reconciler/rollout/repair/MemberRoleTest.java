@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class MemberRoleTest {
     private static final Instant DEADLINE_PASSED = Scene.NOW.minus(Scene.PROGRESS_DEADLINE);
 
-    /** A member 4 that the committed configuration gives another role than it reports. */
+    /** Member 4 reports a role that differs from the committed configuration. */
     enum Difference {
         OBSERVER_FOLLOWS(Role.FOLLOWER, "member 4 reports the role follower; expected an observer"),
         VOTER_OBSERVES(Role.OBSERVER, "member 4 reports the role observer; expected a voter");

@@ -48,12 +48,11 @@ class ReplacementTest {
     void untestedRevisionGetsNoSecondMemberBeforeTheDeadline() {
         Scene scene = reverted().member(1).looking().readySince(FOR_A_WHILE).scene();
 
-        // Given that the wanted revision is the one whose sanity test passed last, then it is a revert
+        // Given that the desired revision is the last one to pass the sanity test, so the push is a revert
         assertThat(stepOf(scene.memory(Memory.NOTHING.sanityTestedAt(
                         scene.observed().target().orElseThrow().id()))))
                 .isInstanceOf(MemberStep.Replace.class);
-        // Given that another one passed last, then members of the wanted one serve, and whether they work is not known
-        // yet
+        // Given that a different revision passed last, so the members on the desired revision serve but are untested
         scene = reverted()
                 .member(1)
                 .looking()
@@ -155,7 +154,7 @@ class ReplacementTest {
 
         assertThat(stepOf(scene)).isInstanceOf(MemberStep.Restart.class);
         assertThat(stepOf(scene).describe()).isEqualTo("restart member 1");
-        // The budget counts it as the one disruption that it allows, and permits its eviction nevertheless.
+        // The PDB counts this member as its one allowed disruption, and still permits the eviction.
         assertThat(stepOf(scene.budget("ours", 0, 1, 2, 3))).isInstanceOf(MemberStep.Restart.class);
     }
 
@@ -256,7 +255,7 @@ class ReplacementTest {
 
     @Test
     void aBadRevisionDoesNotSpreadToAMemberThatCrashedForAMoment() {
-        // Given that member 1 cannot start at the wanted revision, and member 2 of the old one crashes
+        // Given that member 1 cannot start on the desired revision, and member 2 crashes on the old revision
         Scene scene = Scene.of(3)
                 .wanting("bad")
                 .ledBy(3)
