@@ -198,7 +198,7 @@ class DriftIT {
         // Given all objects that Argo CD selects for an application with the name of the ensemble
         assertThat(selected(
                         "statefulsets,services,configmaps,poddisruptionbudgets,secrets,persistentvolumeclaims,pods"))
-                .hasSize(1 + 2 + 3 + 1 + 1 + 3 + 3)
+                .hasSize(1 + 2 + 4 + 1 + 1 + 3 + 3)
                 // Then Argo CD would not prune, delete or report as out of sync any of them, and Flux would not touch
                 // any
                 .allSatisfy(object -> assertThat(

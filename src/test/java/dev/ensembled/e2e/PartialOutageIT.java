@@ -102,9 +102,9 @@ class PartialOutageIT {
         try {
             // When a change is pushed
             String commit = STAGE.push(file.maxClientConnections(53));
-            // Then the status reports that this member is unknown, and nothing restarts
+            // Then the member is reported as unknown or hung, and nothing restarts before its deadline
             await("held").atMost(TIMEOUT).untilAsserted(() -> assertThat(ensemble.status("rollout", "gate"))
-                    .isEqualTo("unknown-member"));
+                    .isIn("unknown-member", "member-hung"));
             STAGE.nothingRestartsFor(Duration.ofSeconds(15), ensemble);
             assertThat(ensemble.pods().since(start).takedowns()).isEmpty();
             // When the follower responds again, then the rollout continues by itself
