@@ -102,7 +102,7 @@ final class BackupRestorer {
     }
 
     Filling state(Desired desired, EnsembleStatus reported) {
-        RestoreSource source = reported.memory().wantedData().orElse(null);
+        RestoreSource source = reported.memory().desiredDataSource().orElse(null);
         if (source == null && attempts.remove(desired.id()) != null) {
             // The restore may still be running if the resource was deleted and recreated without this status.
             jobs.cancelRestore(desired.id());

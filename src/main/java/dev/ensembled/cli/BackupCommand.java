@@ -47,7 +47,7 @@ public final class BackupCommand extends NamedCommand {
         }
         EnsembleResource requested = ensembles.get(ensemble.id().name());
         Optional<String> token = requested.requests().backUp();
-        EnsembleResource last = new Awaited(ensembles, waiting.timeout, this::progress)
+        EnsembleResource last = new EnsemblePoller(ensembles, waiting.timeout, this::progress)
                 .until(requested, now -> isFinished(now, token) || isBlocked(now, token), BackupCommand::line);
         return isFinished(last, token) ? reportResult(last) : reportUnfinished(ensembles, last, isBlocked(last, token));
     }

@@ -86,13 +86,13 @@ record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiti
                 || !Summary.of(now).gate().equals(Optional.of(Gate.MEMBER_DOWN));
         return isConclusive.test(ensemble)
                 ? ensemble
-                : new Awaited(ensembles, START_ATTEMPTS, command::progress)
+                : new EnsemblePoller(ensembles, START_ATTEMPTS, command::progress)
                         .until(ensemble, isConclusive, now -> "waiting for the members that are trying to start");
     }
 
     private int awaitRestore(EnsembleResource requested, String source) {
         Optional<String> request = requested.requests().restore();
-        EnsembleResource last = new Awaited(ensembles, waiting.timeout, command::progress)
+        EnsembleResource last = new EnsemblePoller(ensembles, waiting.timeout, command::progress)
                 .until(
                         requested,
                         now -> (isHandled(now, request) && (isServing(now) || isAtRest(now))) || isCancelled(now),
@@ -160,7 +160,7 @@ record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiti
                                 : isServing(now) || isAtRest(now)))
                 .orElseGet(() ->
                         isAcknowledged.test(now) || !now.requests().restore().equals(Optional.of(request)));
-        EnsembleResource last = new Awaited(ensembles, waiting.timeout, command::progress)
+        EnsembleResource last = new EnsemblePoller(ensembles, waiting.timeout, command::progress)
                 .until(requested, isFinished, now -> isAcknowledged.test(now) ? line(now) : "waiting for the daemon");
         Optional<RollbackStatus> rollback = rollback(last, request);
         if (isFinished.test(last)
@@ -201,14 +201,14 @@ record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiti
         if (waiting.requestOnly) {
             return 0;
         }
-        EnsembleResource last = new Awaited(ensembles, waiting.timeout, command::progress)
+        EnsembleResource last = new EnsemblePoller(ensembles, waiting.timeout, command::progress)
                 .until(
                         ensembles.get(ensemble.id().name()),
                         now -> !now.status().memory().canCancel(),
                         now -> "waiting for the daemon");
         Memory memory = last.status().memory();
         if (isHandled(last, request)
-                || (memory.wantedData().isEmpty()
+                || (memory.desiredDataSource().isEmpty()
                         && ensemble.requests()
                                 .restore()
                                 .flatMap(original -> rollback(last, original))
@@ -257,7 +257,7 @@ record FullRestore(TargetCommand command, Ensembles ensembles, WaitOptions waiti
     private static boolean isServing(EnsembleResource ensemble) {
         EnsembleStatus status = ensemble.status();
         return Summary.of(ensemble).state().isDone()
-                || (status.memory().wantedData().isEmpty()
+                || (status.memory().desiredDataSource().isEmpty()
                         && status.isTrue("Available")
                         && status.sanityTested() != null);
     }

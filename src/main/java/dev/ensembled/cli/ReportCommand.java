@@ -1,7 +1,7 @@
 package dev.ensembled.cli;
 
+import dev.ensembled.cli.report.DiagnosticsCollector;
 import dev.ensembled.cli.report.Report;
-import dev.ensembled.cli.report.Surroundings;
 import dev.ensembled.cli.target.TargetOptions;
 import dev.ensembled.client.EnsembleResource;
 import dev.ensembled.client.Ensembles;
@@ -70,7 +70,7 @@ public final class ReportCommand extends TargetCommand {
         Path archive = file == null ? Path.of("ensembled-report-" + TIME.format(Instant.now()) + ".zip") : file;
         Report report = new Report();
         report.text("versions.txt", ReportCommand::versions);
-        try (Surroundings surroundings = target.surroundings(daemonNamespace)) {
+        try (DiagnosticsCollector surroundings = target.surroundings(daemonNamespace)) {
             surroundings.addDaemon(report);
             for (EnsembleResource ensemble : chosen(ensembles, report)) {
                 String directory = "ensembles/" + ensemble.id() + "/";

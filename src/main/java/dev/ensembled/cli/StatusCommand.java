@@ -67,7 +67,7 @@ public final class StatusCommand extends NamedCommand {
     }
 
     private int exitCode(EnsembleResource ensemble) {
-        if (Summary.needsAPerson(ensemble)) {
+        if (Summary.needsUserAction(ensemble)) {
             return ACTION_REQUIRED;
         }
         return isSettled(ensemble) ? 0 : fail("not settled within " + timeout.toSeconds() + " s");
@@ -79,8 +79,11 @@ public final class StatusCommand extends NamedCommand {
 
     /** Polls until the ensemble is settled, user action is required, or the timeout expires. */
     private EnsembleResource await(Ensembles ensembles, EnsembleResource first) {
-        return new Awaited(ensembles, timeout, output.isJson() ? line -> {} : this::progress)
-                .until(first, ensemble -> isSettled(ensemble) || Summary.needsAPerson(ensemble), StatusCommand::line);
+        return new EnsemblePoller(ensembles, timeout, output.isJson() ? line -> {} : this::progress)
+                .until(
+                        first,
+                        ensemble -> isSettled(ensemble) || Summary.needsUserAction(ensemble),
+                        StatusCommand::line);
     }
 
     private static String line(EnsembleResource ensemble) {

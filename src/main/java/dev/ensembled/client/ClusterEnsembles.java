@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  */
 public final class ClusterEnsembles implements Ensembles {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final String GROUP = "/apis/" + ZooKeeperEnsemble.GROUP + "/" + ZooKeeperEnsemble.FORMER_VERSION;
+    private static final String GROUP = "/apis/" + ZooKeeperEnsemble.GROUP + "/" + ZooKeeperEnsemble.PREVIOUS_VERSION;
     private static final String RESOURCES = "zookeeperensembles";
 
     private final KubernetesClient client;

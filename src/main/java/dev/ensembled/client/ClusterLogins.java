@@ -28,11 +28,11 @@ public record ClusterLogins(KubernetesClient daemon) implements Logins {
             "; the daemon's service account must be bound to the ClusterRole system:auth-delegator (k8s/components/api-access)";
 
     @Override
-    public Optional<Person> login(String token) {
-        KubernetesClient client = KubernetesClients.ofPerson(token);
+    public Optional<AuthenticatedUser> login(String token) {
+        KubernetesClient client = KubernetesClients.forUserToken(token);
         try {
             ClusterRequests requests = new ClusterRequests(client, FIELD_MANAGER);
-            Optional<Person> person = requests.user().map(name -> new ClusterUser(name, client, requests));
+            Optional<AuthenticatedUser> person = requests.user().map(name -> new ClusterUser(name, client, requests));
             if (person.isEmpty()) {
                 client.close();
             }
@@ -110,7 +110,8 @@ public record ClusterLogins(KubernetesClient daemon) implements Logins {
                 "the API server cannot " + action + " now: " + new ApiFailure(e).message() + ". Try again later", e);
     }
 
-    private record ClusterUser(String name, KubernetesClient client, ClusterRequests requests) implements Person {
+    private record ClusterUser(String name, KubernetesClient client, ClusterRequests requests)
+            implements AuthenticatedUser {
         @Override
         public boolean mayRequest(EnsembleId id) {
             try {

@@ -13,7 +13,7 @@ import java.util.Optional;
 public record LocalLogins(Path dir, LocalToken token, String options) implements Logins {
 
     @Override
-    public Optional<Person> login(String given) {
+    public Optional<AuthenticatedUser> login(String given) {
         return token.has(given) ? Optional.of(new Owner(dir, options)) : Optional.empty();
     }
 
@@ -32,7 +32,7 @@ public record LocalLogins(Path dir, LocalToken token, String options) implements
         return "cat " + LocalToken.of(dir);
     }
 
-    private record Owner(Path dir, String options) implements Person {
+    private record Owner(Path dir, String options) implements AuthenticatedUser {
         @Override
         public String name() {
             return LocalEnsembles.USER;

@@ -8,7 +8,7 @@ import java.util.Optional;
  */
 public interface Logins {
     /** Logs in the owner of a token; empty if the token is invalid. */
-    Optional<Person> login(String token);
+    Optional<AuthenticatedUser> login(String token);
 
     /** Authenticates a read-only client for one request; empty if the token is invalid. */
     Optional<Reader> reader(String token);

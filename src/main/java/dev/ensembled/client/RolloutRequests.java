@@ -162,7 +162,7 @@ public record RolloutRequests(Ensembles ensembles, Clock clock) {
     public void requireHealth(EnsembleResource ensemble) {
         EnsembleStatus status = ensemble.status();
         Summary summary = Summary.of(ensemble);
-        if (status.memory().wantedData().isPresent()) {
+        if (status.memory().desiredDataSource().isPresent()) {
             throw rejected("a restore of " + ensemble.id() + " is in progress: wait until it finishes"
                     + (status.memory().canCancel() ? ", or use --cancel" : ""));
         }

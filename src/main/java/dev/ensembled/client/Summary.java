@@ -151,7 +151,7 @@ public record Summary(State state, Optional<Gate> gate, String reason, String si
     }
 
     /** Whether progress depends on an action or decision by the user. */
-    public static boolean needsAPerson(ReportedEnsemble ensemble) {
+    public static boolean needsUserAction(ReportedEnsemble ensemble) {
         State state = of(ensemble).state();
         boolean fileHeld = Optional.ofNullable(ensemble.status().source())
                 .map(SourceStatus::state)

@@ -77,7 +77,7 @@ public final class Listeners<L> implements AutoCloseable {
      *
      * @param ensemble the subject of the event, which is logged if a listener fails
      */
-    public void tell(Object ensemble, Consumer<? super L> event) {
+    public void publish(Object ensemble, Consumer<? super L> event) {
         try {
             dispatcher.execute(() -> listeners.forEach(listener -> listener.deliver(ensemble, event)));
         } catch (RejectedExecutionException e) {

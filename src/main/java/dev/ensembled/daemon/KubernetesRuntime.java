@@ -3,10 +3,10 @@ package dev.ensembled.daemon;
 import dev.ensembled.backup.EnsembleData;
 import dev.ensembled.client.ClusterLogins;
 import dev.ensembled.client.Logins;
-import dev.ensembled.driver.leadership.Alone;
 import dev.ensembled.driver.leadership.Leadership;
 import dev.ensembled.driver.leadership.LeaseLeadership;
 import dev.ensembled.driver.leadership.LeaseTimes;
+import dev.ensembled.driver.leadership.SingleReplicaLeadership;
 import dev.ensembled.git.history.AcceptedCommits;
 import dev.ensembled.kubernetes.KubernetesPlatform;
 import dev.ensembled.kubernetes.client.ClusterCache;
@@ -73,7 +73,7 @@ final class KubernetesRuntime implements PlatformRuntime {
                 .map(String::strip)
                 .filter(name -> !name.isEmpty())
                 .map(lease -> elected(lease, settings, clock))
-                .orElseGet(Alone::new);
+                .orElseGet(SingleReplicaLeadership::new);
     }
 
     private static Leadership elected(String lease, Settings settings, Clock clock) {

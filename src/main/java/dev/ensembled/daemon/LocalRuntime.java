@@ -5,8 +5,8 @@ import dev.ensembled.client.LocalLogins;
 import dev.ensembled.client.Logins;
 import dev.ensembled.common.LogEntry;
 import dev.ensembled.common.LogKey;
-import dev.ensembled.driver.leadership.Alone;
 import dev.ensembled.driver.leadership.Leadership;
+import dev.ensembled.driver.leadership.SingleReplicaLeadership;
 import dev.ensembled.git.history.AcceptedCommits;
 import dev.ensembled.local.Endpoints;
 import dev.ensembled.local.LocalPlatform;
@@ -39,7 +39,7 @@ final class LocalRuntime implements PlatformRuntime {
     private final Endpoints endpoints;
     private final LocalToken token;
     private final Path dir;
-    private final Leadership leadership = new Alone();
+    private final Leadership leadership = new SingleReplicaLeadership();
     private volatile Consumer<EnsembleId> changed = id -> {};
 
     LocalRuntime(Path dir, Clock clock) throws IOException {
@@ -162,7 +162,7 @@ final class LocalRuntime implements PlatformRuntime {
     @Override
     public void close() {
         try {
-            platform.endAll();
+            platform.terminateAll();
             platform.close();
         } catch (IOException e) {
             LogEntry.of("cannot stop all servers").log(LOG, Logger.Level.ERROR, e);

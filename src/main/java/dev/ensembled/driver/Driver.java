@@ -5,11 +5,11 @@ import dev.ensembled.common.ExponentialBackoff;
 import dev.ensembled.common.Listeners;
 import dev.ensembled.common.LogEntry;
 import dev.ensembled.common.LogKey;
-import dev.ensembled.reconciler.cycle.ChangedMeanwhileException;
 import dev.ensembled.reconciler.cycle.EnsembleStore;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.cycle.ReconcileCycle;
 import dev.ensembled.reconciler.cycle.RetryLaterException;
+import dev.ensembled.reconciler.cycle.WriteConflictException;
 import dev.ensembled.reconciler.rollout.decision.Decision;
 import dev.ensembled.reconciler.rollout.decision.Gate;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
@@ -150,7 +150,7 @@ public final class Driver implements AutoCloseable {
             publish(active, id, latest);
             RequeuePolicy policy = requeue.inFleetOf(latestResults.size());
             queue.add(id, active ? nextDelay(policy, id, result.get(), latest) : policy.following(result.get()));
-        } catch (ChangedMeanwhileException e) {
+        } catch (WriteConflictException e) {
             decideAgain(active, id, e, since(startNanos));
         } catch (RetryLaterException e) {
             retry(active, id, blocked(e), null, since(startNanos));
@@ -187,7 +187,7 @@ public final class Driver implements AutoCloseable {
     }
 
     /** A conflict with a different writer is not a failure, unless it repeats. */
-    private void decideAgain(boolean active, EnsembleId id, ChangedMeanwhileException conflict, Duration took) {
+    private void decideAgain(boolean active, EnsembleId id, WriteConflictException conflict, Duration took) {
         if (failures.any(id)) {
             retry(active, id, blocked(conflict), null, took);
         } else {
@@ -234,9 +234,9 @@ public final class Driver implements AutoCloseable {
 
     private void report(boolean active, EnsembleId id, Consumer<Listener> notification) {
         if (active) {
-            listeners.tell(id, notification);
+            listeners.publish(id, notification);
         }
-        views.tell(id, notification);
+        views.publish(id, notification);
     }
 
     private void scheduleAll() {

@@ -3,7 +3,7 @@ package dev.ensembled.forge;
 import dev.ensembled.common.ExplainedException;
 import dev.ensembled.common.LogEntry;
 import dev.ensembled.common.LogKey;
-import dev.ensembled.forge.PlanTurns.Proposal;
+import dev.ensembled.forge.PlanQueue.Proposal;
 import dev.ensembled.forge.WriteQueue.Write;
 import dev.ensembled.forge.api.CommitStatus;
 import dev.ensembled.forge.api.CommitStatus.State;
@@ -27,7 +27,7 @@ import org.jboss.logging.Logger;
  * Plans the open pull requests that target the followed branch, and the merge groups of a merge queue:
  *
  * <ol>
- *   <li>list them, and select those that are due ({@link PlanTurns});
+ *   <li>list them, and select those that are due ({@link PlanQueue});
  *   <li>plan the result of each merge ({@link MergePlans});
  *   <li>queue the comment and the status.
  * </ol>
@@ -47,7 +47,7 @@ final class PullRequestPlans {
     private final Planner planner;
     private final SingleCommits commits;
     private final WriteQueue queue;
-    private final PlanTurns turns;
+    private final PlanQueue turns;
 
     /**
      * The source whose pull requests are planned.
@@ -64,7 +64,7 @@ final class PullRequestPlans {
         this.planner = planner;
         this.commits = commits;
         this.queue = queue;
-        this.turns = new PlanTurns(clock);
+        this.turns = new PlanQueue(clock);
     }
 
     /**

@@ -191,7 +191,7 @@ final class FetchAttempt implements Runnable {
             if (previous.isPresent() && previous.get().commit().equals(head)) {
                 return previous.get();
             }
-            if (oversized.isPresent() && oversized.get().isStill(head)) {
+            if (oversized.isPresent() && oversized.get().stillAppliesTo(head)) {
                 throw oversized.get().failure();
             }
             if (clone.isEmpty()) {
@@ -252,12 +252,12 @@ final class FetchAttempt implements Runnable {
         List<String> notes = order.require(
                 tip, (commit, ancestor) -> remote.descent(local, new CancellationMonitor(), commit, ancestor));
         phase = "reading the files of commit " + tip.commit().name();
-        boolean leavesOut = fresh && LocalClone.extent(local).leavesOut();
+        boolean omitsLargeFiles = fresh && LocalClone.extent(local).omitsLargeFiles();
         Set<ObjectId> known = LocalClone.leftOut(local);
         try (RevWalk walk = new RevWalk(local)) {
             RevCommit commit = walk.parseCommit(tip.commit());
             TreeReader reader = new TreeReader(
-                    walk.getObjectReader(), commit, settings.path(), file -> leavesOut || known.contains(file));
+                    walk.getObjectReader(), commit, settings.path(), file -> omitsLargeFiles || known.contains(file));
             CommitFiles files = reader.read(signer).with(notes);
             if (!known.containsAll(reader.missing())) {
                 LocalClone.leftOut(local, reader.missing());

@@ -77,7 +77,7 @@ record MovedEnsembles(GitRepository repository, SourceScope scope, Runnable hear
                 .filter(ensemble ->
                         ensemble.spec().deletionPolicy() == DeletionPolicy.Delete && !defined.contains(ensemble.id()))
                 .flatMap(ensemble -> ensemble.source().stream()
-                        .filter(source -> !scope.origin().isOfAnother(source))
+                        .filter(source -> !scope.origin().isFromDifferentSource(source))
                         .map(source -> new Leftover(ensemble.id(), source.path())))
                 .toList();
     }

@@ -14,11 +14,11 @@ import dev.ensembled.reconciler.accept.Change.Remove;
 import dev.ensembled.reconciler.accept.Commit;
 import dev.ensembled.reconciler.accept.Leftovers;
 import dev.ensembled.reconciler.accept.SourceState;
-import dev.ensembled.reconciler.cycle.ChangedMeanwhileException;
 import dev.ensembled.reconciler.cycle.RetryLaterException;
 import dev.ensembled.reconciler.cycle.SourceChanges;
 import dev.ensembled.reconciler.cycle.SourceStore;
-import dev.ensembled.reconciler.cycle.SpecRefusedException;
+import dev.ensembled.reconciler.cycle.SpecRejectedException;
+import dev.ensembled.reconciler.cycle.WriteConflictException;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus.SourceStatus;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
@@ -82,7 +82,7 @@ final class StoreUpdate {
         StoreUpdate update =
                 new StoreUpdate(store.decidedOn(all), Acceptance.decide(toAccept, commit.parsed(), stored, leftovers));
         all.forEach(ensemble -> ensemble.source()
-                .filter(source -> !scope.origin().isOfAnother(source))
+                .filter(source -> !scope.origin().isFromDifferentSource(source))
                 .ifPresent(source -> update.sources.put(ensemble.id(), source)));
         update.applyAll(before, heartbeat);
         return update;
@@ -102,7 +102,7 @@ final class StoreUpdate {
             heartbeat.run();
             try {
                 applyOrHold(change);
-            } catch (ChangedMeanwhileException e) {
+            } catch (WriteConflictException e) {
                 LogEntry.of("git change outdated, deciding again")
                         .with(LogKey.ENSEMBLE, change.id())
                         .with(LogKey.CHANGE, change.getClass().getSimpleName())
@@ -138,7 +138,7 @@ final class StoreUpdate {
     private void applyOrHold(Change change) {
         try {
             apply(change);
-        } catch (SpecRefusedException e) {
+        } catch (SpecRejectedException e) {
             holdRejected(change, DisplayText.oneLine(e.getMessage()));
         }
     }

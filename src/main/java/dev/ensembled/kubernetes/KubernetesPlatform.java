@@ -212,7 +212,7 @@ public final class KubernetesPlatform implements Platform, DryRun {
     }
 
     @Override
-    public Revision wantedRevision(Desired desired) {
+    public Revision targetRevision(Desired desired) {
         return ApiFailure.calling("read the objects of " + desired.id(), () -> {
             Shape now = shapes.of(desired, desired.members().size());
             Shape finalShape =

@@ -171,7 +171,7 @@ public final class LocalPlatform implements Platform, DryRun, AutoCloseable {
     }
 
     @Override
-    public Revision wantedRevision(Desired desired) {
+    public Revision targetRevision(Desired desired) {
         try {
             ServerConfiguration last = configurations.last(desired, superPassword(desired));
             return new Revision(last.revision(), last.aspects());
@@ -247,9 +247,9 @@ public final class LocalPlatform implements Platform, DryRun, AutoCloseable {
     }
 
     /** Stops all servers until the directory is opened again. Used by a daemon whose servers must not outlive it. */
-    public void endAll() throws IOException {
+    public void terminateAll() throws IOException {
         supervisor.close();
-        supervisor.endAll();
+        supervisor.terminateAll();
     }
 
     /** Unlocks the directory. The servers keep running, and the next daemon adopts them. */

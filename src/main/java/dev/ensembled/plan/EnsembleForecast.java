@@ -78,7 +78,7 @@ public final class EnsembleForecast {
     private EnsemblePlan forecast(SpecPlan plan, StoredEnsemble accepted) {
         Desired desired = Desired.of(accepted);
         Observed observed = platform.observe(desired, accepted.status(), ReadMode.CACHED);
-        Revision revision = dryRun.wantedRevision(desired);
+        Revision revision = dryRun.targetRevision(desired);
         Instant now = clock.instant();
         Forecast forecast = Forecast.of(accepted, observed, revision, now);
         History history = store.history(plan.id());

@@ -95,7 +95,7 @@ public final class PlannedEvents implements AutoCloseable {
         Observed observed = result.observed();
         return result.ensemble().spec().storage().log() != null
                 && observed.objects().stream().anyMatch(object -> object.state() == ObjectState.State.LAGGING)
-                && observed.volumes().stream().noneMatch(Volume::isOfLog);
+                && observed.volumes().stream().noneMatch(Volume::isLogVolume);
     }
 
     private void publish(EnsembleId id, PendingChange change, Observed observed, Instant now) {
@@ -105,7 +105,7 @@ public final class PlannedEvents implements AutoCloseable {
                     .filter(change.commit()::equals)
                     .isPresent());
             if (accepted.isPresent()) {
-                Revision desired = observed.revisions().wanted().orElseThrow();
+                Revision desired = observed.revisions().desired().orElseThrow();
                 Forecast forecast = Forecast.of(accepted.get(), observed, desired, now);
                 Optional<Continuation> continuation = Continuation.of(forecast, accepted.get(), observed, desired, now);
                 String line = PlannedLine.of(change.commit(), change.changes(), forecast, continuation);

@@ -56,7 +56,7 @@ public class Telemetry implements AutoCloseable {
         listeners.add(new RolloutMetrics(registry, clock));
         metrics.register(apiRequests);
         driver.listen(new CycleMetrics(registry));
-        driver.listen(new ProgressTracker(listeners::tell));
+        driver.listen(new ProgressTracker(listeners::publish));
     }
 
     /** Flushes pending telemetry, without waiting for slow receivers. */

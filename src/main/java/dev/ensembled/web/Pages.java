@@ -90,7 +90,7 @@ public class Pages {
                 .toList();
         List<EnsembleView> rolls = latest.entrySet().stream()
                 .flatMap(entry -> EnsembleView.roll(entry.getKey(), entry.getValue(), commandOptions(), now).stream())
-                .limit(Overview.MOST_ROLLS)
+                .limit(Overview.MAX_ROLLOUTS)
                 .toList();
         Overview shown =
                 Overview.of(Overview.Query.of(text, state, page), rows, rolls, SourceView.of(sources.states()));

@@ -138,7 +138,7 @@ class ClusterLoginsIT {
 
     @Test
     void requestsUseTheUsersPermissions() {
-        try (Person operator = logins.login(token("operator")).orElseThrow()) {
+        try (AuthenticatedUser operator = logins.login(token("operator")).orElseThrow()) {
             assertThat(operator.name()).isEqualTo("system:serviceaccount:" + namespace + ":operator");
             assertThat(operator.mayRequest(kafka)).isTrue();
             assertThat(operator.mayRequest(new EnsembleId("default", "kafka"))).isFalse();
@@ -159,7 +159,7 @@ class ClusterLoginsIT {
 
     @Test
     void apiServerRejectsAUserWithoutPermissions() {
-        try (Person reader = logins.login(token("reader")).orElseThrow()) {
+        try (AuthenticatedUser reader = logins.login(token("reader")).orElseThrow()) {
             assertThat(reader.mayRequest(kafka)).isFalse();
             assertThatThrownBy(() -> reader.ensembles(namespace).get("kafka"))
                     .isInstanceOf(TargetException.class)
@@ -173,7 +173,7 @@ class ClusterLoginsIT {
     void invalidTokenGrantsNoPermissions() {
         assertThat(logins.login("no-token")).isEmpty();
 
-        try (Person gone = logins.login(token("gone")).orElseThrow()) {
+        try (AuthenticatedUser gone = logins.login(token("gone")).orElseThrow()) {
             admin.serviceAccounts().inNamespace(namespace).withName("gone").delete();
             // The API server caches an authentication result for a few seconds
             org.junit.jupiter.api.Assertions.assertTimeoutPreemptively(java.time.Duration.ofMinutes(1), () -> {

@@ -15,8 +15,8 @@ class ListenersTest {
     private final Listeners<Consumer<String>> listeners = new Listeners<>(Duration.ofMinutes(1));
     private final List<String> received = new CopyOnWriteArrayList<>();
 
-    private void tell(String event) {
-        listeners.tell("test/kafka", listener -> listener.accept(event));
+    private void publish(String event) {
+        listeners.publish("test/kafka", listener -> listener.accept(event));
     }
 
     @Test
@@ -24,8 +24,8 @@ class ListenersTest {
         listeners.add(event -> received.add("first " + event));
         listeners.add(event -> received.add("second " + event));
 
-        tell("a");
-        tell("b");
+        publish("a");
+        publish("b");
         listeners.close();
 
         assertThat(received).containsExactly("first a", "second a", "first b", "second b");
@@ -41,8 +41,8 @@ class ListenersTest {
         });
         listeners.add(received::add);
 
-        tell("a");
-        tell("b");
+        publish("a");
+        publish("b");
         listeners.close();
 
         assertThat(received).containsExactly("a", "failing b", "b");
@@ -57,7 +57,7 @@ class ListenersTest {
             throw new IllegalStateException("cannot report " + event);
         });
 
-        tell("a");
+        publish("a");
         listeners.close();
         log.setFilter(null);
 
@@ -82,8 +82,8 @@ class ListenersTest {
             });
             impatient.add(others::countDown);
 
-            impatient.tell("test/kafka", Runnable::run);
-            impatient.tell("test/kafka", Runnable::run);
+            impatient.publish("test/kafka", Runnable::run);
+            impatient.publish("test/kafka", Runnable::run);
 
             others.await();
         }

@@ -106,7 +106,7 @@ class SecretsStayInsideQuarkusTest {
         server.behave(Behaviour.SERVE);
         server.requireBasic("bot", "another");
         await("rejected the credentials", true);
-        server.goAway();
+        server.goOffline();
         await("refused the connection", true);
 
         Logger.getLogger("some.library")

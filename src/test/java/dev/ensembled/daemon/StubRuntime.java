@@ -1,10 +1,10 @@
 package dev.ensembled.daemon;
 
 import dev.ensembled.backup.EnsembleData;
+import dev.ensembled.client.AuthenticatedUser;
 import dev.ensembled.client.Logins;
-import dev.ensembled.client.Person;
-import dev.ensembled.driver.leadership.Alone;
 import dev.ensembled.driver.leadership.Leadership;
+import dev.ensembled.driver.leadership.SingleReplicaLeadership;
 import dev.ensembled.git.history.AcceptedCommits;
 import dev.ensembled.reconciler.cycle.EnsembleStore;
 import dev.ensembled.reconciler.cycle.Outcome;
@@ -31,7 +31,7 @@ record StubRuntime(
 
     /** Creates a single-replica runtime. */
     StubRuntime(EnsembleStore store, Platform platform, Function<String, AcceptedCommits> histories) {
-        this(store, platform, histories, new Alone());
+        this(store, platform, histories, new SingleReplicaLeadership());
     }
 
     /** Creates a single-replica runtime that keeps no history. */
@@ -59,7 +59,7 @@ record StubRuntime(
     public DryRun dryRun() {
         return new DryRun() {
             @Override
-            public Revision wantedRevision(Desired desired) {
+            public Revision targetRevision(Desired desired) {
                 return new Revision("wanted", Map.of());
             }
 
@@ -84,7 +84,7 @@ record StubRuntime(
     public Logins logins() {
         return new Logins() {
             @Override
-            public Optional<Person> login(String token) {
+            public Optional<AuthenticatedUser> login(String token) {
                 return Optional.empty();
             }
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ensembled.Retained;
 import dev.ensembled.reconciler.SpecSketch;
-import dev.ensembled.reconciler.cycle.ChangedMeanwhileException;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.cycle.ReconcileCycle;
 import dev.ensembled.reconciler.cycle.RetryLaterException;
+import dev.ensembled.reconciler.cycle.WriteConflictException;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.observed.ObjectState;
 import dev.ensembled.reconciler.observed.Observed;
@@ -335,7 +335,7 @@ class DriverTest {
                 throw new StackOverflowError("password=hunter2 ".repeat(1000));
             }
             if (desired.id().equals(BAD) && conflicts.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
-                throw new ChangedMeanwhileException("the status was changed", null);
+                throw new WriteConflictException("the status was changed", null);
             }
             if (desired.id().equals(stuck)) {
                 awaitRelease();

@@ -138,7 +138,7 @@ class AdoptionIT {
             STAGE.awaitSettled(adopted.ensemble(), STAGE.push(adopted.file().with("backup: {}")));
             Backups backups = new Backups(STAGE, adopted.ensemble());
             backups.awaitAfter("");
-            backups.comeBackAfterTheLossOfAllDisks();
+            backups.recoverFromLossOfAllDisks();
             try (ZooKeeper client = new ZooKeeper(existing.address("multi-cs"), 10_000, event -> {})) {
                 assertThat(client.exists(KEPT, false)).isNotNull();
             }

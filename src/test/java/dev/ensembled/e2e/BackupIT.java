@@ -93,7 +93,7 @@ class BackupIT {
     @Test
     @Order(2)
     void commandInTheStatusRestoresAnEnsembleThatLostAllDisks() throws Exception {
-        Duration outage = backups.comeBackAfterTheLossOfAllDisks();
+        Duration outage = backups.recoverFromLossOfAllDisks();
 
         Report.add("All disks lost", List.of("- until Ready: " + Figures.seconds(outage)));
         assertData(ensemble);

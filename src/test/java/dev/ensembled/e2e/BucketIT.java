@@ -87,7 +87,7 @@ class BucketIT {
     void subtreeAndFullRestoresWorkOverTls() throws Exception {
         assertThat(backups.restore(KEPT)).contains("as in the backup");
 
-        backups.comeBackAfterTheLossOfAllDisks();
+        backups.recoverFromLossOfAllDisks();
 
         assertThat(SecureClient.children("/", secureAddress(), trusted)).contains(KEPT.substring(1));
     }

@@ -83,7 +83,7 @@ class LargeDataBenchmark {
             data.deleteLastMegabyte(ensemble.clientAddress());
             time("restore of a 1 MB subtree", ledger, () -> backups.restore(data.lastMegabyte()));
             data.requireAt(ensemble.clientAddress());
-            time("restore after the loss of all disks", ledger, backups::comeBackAfterTheLossOfAllDisks);
+            time("restore after the loss of all disks", ledger, backups::recoverFromLossOfAllDisks);
         }
 
         for (String server : ensemble.pods().addresses().values()) {

@@ -6,12 +6,12 @@ import static org.awaitility.Awaitility.await;
 import dev.ensembled.e2e.harness.ClusterFaults;
 import dev.ensembled.e2e.harness.Ensemble;
 import dev.ensembled.e2e.harness.EnsembleFile;
+import dev.ensembled.e2e.harness.FourLetterWordSender;
 import dev.ensembled.e2e.harness.PodEvent;
 import dev.ensembled.e2e.harness.PodHistory;
 import dev.ensembled.e2e.harness.Report;
 import dev.ensembled.e2e.harness.RollFigures;
 import dev.ensembled.e2e.harness.RollUnderLoad;
-import dev.ensembled.e2e.harness.ServerWords;
 import dev.ensembled.e2e.harness.Stage;
 import dev.ensembled.e2e.harness.SuperUserSession;
 import java.time.Duration;
@@ -55,7 +55,7 @@ class PartialOutageIT {
     void lastGoodCommitIsKeptDuringAGitOutage() {
         // Given a change that was pushed while the Git server is down
         Instant start = Instant.now();
-        STAGE.git().goAway();
+        STAGE.git().goOffline();
         String commit = STAGE.pushWithoutHint(file.maxClientConnections(51));
         STAGE.daemon().hint();
         // Then no pod changes for longer than the daemon's interval, and the daemon stays ready
@@ -91,7 +91,7 @@ class PartialOutageIT {
     void noMemberIsRestartedWhileAServerDoesNotAnswer() {
         // Given a follower that is frozen
         PodEvent frozen = ensemble.pods().now().values().stream()
-                .filter(pod -> ServerWords.peerState(pod.address())
+                .filter(pod -> FourLetterWordSender.peerState(pod.address())
                         .filter("following - broadcast"::equals)
                         .isPresent())
                 .findFirst()
@@ -207,10 +207,10 @@ class PartialOutageIT {
             // When the same members are configured again, then that follower starts an election, and the other one
             // stays
             superUser().nameAllMembersAgain(leader.address());
-            await("it looks for a leader").atMost(TIMEOUT).until(() -> ServerWords.peerState(leaves.address())
+            await("it looks for a leader").atMost(TIMEOUT).until(() -> FourLetterWordSender.peerState(leaves.address())
                     .filter(state -> state.endsWith("broadcast"))
                     .isEmpty());
-            faults.nameRightly(leaves, stays, WRONG_ADDRESS);
+            faults.restoreName(leaves, stays, WRONG_ADDRESS);
             int written = awaitWritesStall(load);
             // Then ensembled deletes the leader's pod, because no PDB would allow its eviction
             RollFigures figures = awaitNewLeader(load, leader, start, written);

@@ -8,13 +8,13 @@ import dev.ensembled.e2e.harness.Ensemble;
 import dev.ensembled.e2e.harness.EnsembleFile;
 import dev.ensembled.e2e.harness.ExistingEnsemble;
 import dev.ensembled.e2e.harness.Figures;
+import dev.ensembled.e2e.harness.FourLetterWordSender;
 import dev.ensembled.e2e.harness.Ledger;
 import dev.ensembled.e2e.harness.PodEvent;
 import dev.ensembled.e2e.harness.PodWatch;
 import dev.ensembled.e2e.harness.Report;
 import dev.ensembled.e2e.harness.RollFigures;
 import dev.ensembled.e2e.harness.RollUnderLoad;
-import dev.ensembled.e2e.harness.ServerWords;
 import dev.ensembled.e2e.harness.Stage;
 import java.time.Duration;
 import java.time.Instant;
@@ -133,7 +133,7 @@ class RollBenchmark {
                                     .toList();
                             return ready.stream()
                                     .filter(pod -> ready.size() == 3
-                                            && ServerWords.peerState(pod.address())
+                                            && FourLetterWordSender.peerState(pod.address())
                                                     .equals(Optional.of("leading - broadcast")))
                                     .findFirst();
                         },

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.ensembled.e2e.harness.Ensemble;
 import dev.ensembled.e2e.harness.EnsembleFile;
 import dev.ensembled.e2e.harness.Figures;
+import dev.ensembled.e2e.harness.FourLetterWordSender;
 import dev.ensembled.e2e.harness.LongSession;
 import dev.ensembled.e2e.harness.MembershipTimeline;
 import dev.ensembled.e2e.harness.MembershipWatch;
@@ -13,7 +14,6 @@ import dev.ensembled.e2e.harness.PodHistory;
 import dev.ensembled.e2e.harness.Report;
 import dev.ensembled.e2e.harness.RollFigures;
 import dev.ensembled.e2e.harness.RollUnderLoad;
-import dev.ensembled.e2e.harness.ServerWords;
 import dev.ensembled.e2e.harness.Stage;
 import dev.ensembled.e2e.harness.TestCluster;
 import dev.ensembled.e2e.harness.VolumeClaims;
@@ -246,7 +246,7 @@ class ScaleIT {
 
     private static List<String> memberships() {
         return ensemble.pods().addresses().values().stream()
-                .map(address -> ServerWords.ask(address, "conf").orElseThrow())
+                .map(address -> FourLetterWordSender.ask(address, "conf").orElseThrow())
                 .toList();
     }
 

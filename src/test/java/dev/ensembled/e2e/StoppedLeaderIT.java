@@ -6,14 +6,14 @@ import static org.awaitility.Awaitility.await;
 import dev.ensembled.Tools;
 import dev.ensembled.e2e.harness.ApiLink.Eviction;
 import dev.ensembled.e2e.harness.ApiProxy;
+import dev.ensembled.e2e.harness.DaemonFreeze;
+import dev.ensembled.e2e.harness.DaemonFreeze.Moment;
 import dev.ensembled.e2e.harness.DaemonProcess;
 import dev.ensembled.e2e.harness.Ensemble;
 import dev.ensembled.e2e.harness.EnsembleFile;
 import dev.ensembled.e2e.harness.PodHistory;
 import dev.ensembled.e2e.harness.Replicas;
 import dev.ensembled.e2e.harness.Stage;
-import dev.ensembled.e2e.harness.Standstill;
-import dev.ensembled.e2e.harness.Standstill.Moment;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -96,7 +96,7 @@ class StoppedLeaderIT {
 
     @Test
     void apiServerRejectsTheEvictionOfALeaderFrozenAfterItsLeaseCheck() {
-        try (Standstill standstill = leader.standstill()) {
+        try (DaemonFreeze standstill = leader.standstill()) {
             // Given a leader that is frozen after deciding to evict a server and checking its Lease
             String commit = push();
             standstill.await(Moment.AFTER_THE_CHECK_OF_THE_LEASE, TIMEOUT);
@@ -120,7 +120,7 @@ class StoppedLeaderIT {
 
     @Test
     void leaderFrozenBeforeItsLeaseCheckSendsNothing() {
-        try (Standstill standstill = leader.standstill()) {
+        try (DaemonFreeze standstill = leader.standstill()) {
             String commit = push();
             standstill.await(Moment.BEFORE_THE_CHECK_OF_THE_LEASE, TIMEOUT);
             assertThat(replicas.awaitOtherThan(leader.replica())).isEqualTo(follower.replica());

@@ -9,6 +9,7 @@ import dev.ensembled.common.certificate.TestAuthority;
 import dev.ensembled.e2e.harness.Ensemble;
 import dev.ensembled.e2e.harness.EnsembleFile;
 import dev.ensembled.e2e.harness.FilePlan;
+import dev.ensembled.e2e.harness.FourLetterWordSender;
 import dev.ensembled.e2e.harness.Handshake;
 import dev.ensembled.e2e.harness.LongSession;
 import dev.ensembled.e2e.harness.PodHistory.Takedown;
@@ -16,7 +17,6 @@ import dev.ensembled.e2e.harness.Report;
 import dev.ensembled.e2e.harness.RollFigures;
 import dev.ensembled.e2e.harness.RollUnderLoad;
 import dev.ensembled.e2e.harness.SecureClient;
-import dev.ensembled.e2e.harness.ServerWords;
 import dev.ensembled.e2e.harness.Stage;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -280,7 +280,7 @@ class TlsIT {
     }
 
     private static boolean acceptsPlain(String address) {
-        return ServerWords.peerState(address).isPresent();
+        return FourLetterWordSender.peerState(address).isPresent();
     }
 
     private static void renew(Map<String, String> data) {

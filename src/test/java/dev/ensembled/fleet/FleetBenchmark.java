@@ -47,7 +47,7 @@ class FleetBenchmark {
     void measures() throws Exception {
         try (KubernetesClient client = TestCluster.connect()) {
             prepare(client);
-            try (Played played = Played.on(client, directory.resolve("sessions"));
+            try (SimulatedCluster played = SimulatedCluster.on(client, directory.resolve("sessions"));
                     FleetWatch watch = new FleetWatch(client);
                     GitServer git = new GitServer(repository)) {
                 measure(played, watch, git);
@@ -63,7 +63,7 @@ class FleetBenchmark {
         namespaces.forEach(name -> client.namespaces().withName(name).delete());
         for (String name : namespaces) {
             // No kubelet confirms that the pods have ended.
-            Played.deleteAll(client.pods().inNamespace(name).withGracePeriod(0)::delete);
+            SimulatedCluster.deleteAll(client.pods().inNamespace(name).withGracePeriod(0)::delete);
         }
         await("the namespaces are gone")
                 .atMost(LONGEST)
@@ -72,7 +72,7 @@ class FleetBenchmark {
                         .allMatch(name -> client.namespaces().withName(name).get() == null));
     }
 
-    private void measure(Played played, FleetWatch watch, GitServer git) throws InterruptedException {
+    private void measure(SimulatedCluster played, FleetWatch watch, GitServer git) throws InterruptedException {
         write(ids);
         repository.push("Create the fleet");
         Instant begin = Instant.now();
@@ -132,8 +132,8 @@ class FleetBenchmark {
                                     parts[1],
                                     VERSION,
                                     connections,
-                                    PlayedVolumes.CLASS,
-                                    PlayedNodes.podTemplate()));
+                                    SimulatedVolumes.CLASS,
+                                    SimulatedNodes.podTemplate()));
         }
     }
 

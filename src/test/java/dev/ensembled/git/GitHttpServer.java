@@ -178,7 +178,7 @@ public final class GitHttpServer implements AutoCloseable {
     }
 
     /** Stops listening, and breaks all connections. */
-    public void goAway() {
+    public void goOffline() {
         released.countDown();
         server.stop(0);
     }
@@ -312,7 +312,7 @@ public final class GitHttpServer implements AutoCloseable {
 
     @Override
     public void close() {
-        goAway();
+        goOffline();
         threads.shutdownNow();
     }
 }

@@ -210,7 +210,7 @@ class GitOverHttpTest {
         try (GitHttpServer server = GitHttpServer.http(directory)) {
             GitRepository repository = new GitRepository(settings(server.url("config.git"), GitSettings.Files.none()));
             CommitFiles before = fetch(repository);
-            server.goAway();
+            server.goOffline();
             assertThat(failure(repository))
                     .hasMessageContaining("127.0.0.1:" + server.port() + " refused the connection");
 

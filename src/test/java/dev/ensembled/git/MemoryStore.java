@@ -1,7 +1,7 @@
 package dev.ensembled.git;
 
 import dev.ensembled.reconciler.cycle.RetryLaterException;
-import dev.ensembled.reconciler.cycle.SpecRefusedException;
+import dev.ensembled.reconciler.cycle.SpecRejectedException;
 import dev.ensembled.reconciler.report.EnsembleEvent;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
@@ -50,7 +50,7 @@ final class MemoryStore extends StubStore {
     @Override
     public synchronized void accept(ZooKeeperEnsemble resource, SourceStatus source) {
         if (refusals.containsKey(resource.id())) {
-            throw new SpecRefusedException(refusals.get(resource.id()), null);
+            throw new SpecRejectedException(refusals.get(resource.id()), null);
         }
         write("accept", resource.id());
         put(resource.id(), resource.getSpec(), source, false);

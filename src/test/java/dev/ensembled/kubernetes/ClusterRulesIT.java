@@ -134,7 +134,7 @@ class ClusterRulesIT extends StoreFixture {
         // These are keyed by object rather than by ensemble, and expire over time
         assertThat(Retained.mentions(cycle, id))
                 .allMatch(field ->
-                        field.matches("(RememberedSecrets|DriftConflict|EventPublisher|Counted|EnsembleEvent)\\..*"));
+                        field.matches("(CachingSecretStore|DriftConflict|EventPublisher|Counted|EnsembleEvent)\\..*"));
     }
 
     @Test

@@ -3,8 +3,8 @@ package dev.ensembled.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ensembled.reconciler.cycle.ChangedMeanwhileException;
 import dev.ensembled.reconciler.cycle.Platform.ReadMode;
+import dev.ensembled.reconciler.cycle.WriteConflictException;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.desired.ObjectNames;
 import dev.ensembled.reconciler.desired.OptOut;
@@ -43,7 +43,7 @@ class KubernetesHistoryIT extends StoreFixture {
         anotherDaemon().writeHistory(id, History.EMPTY, HISTORY);
 
         assertThatThrownBy(() -> store.writeHistory(id, History.EMPTY, History.EMPTY))
-                .isInstanceOf(ChangedMeanwhileException.class);
+                .isInstanceOf(WriteConflictException.class);
 
         assertThat(store.history(id)).isEqualTo(HISTORY);
     }
@@ -61,7 +61,7 @@ class KubernetesHistoryIT extends StoreFixture {
 
         assertThat(anotherDaemon().history(id)).isEqualTo(HISTORY);
         assertThat(historyMap().get().getMetadata().getOwnerReferences()).isEmpty();
-        assertThat(OptOut.isSaidBy(historyMap().get().getMetadata().getAnnotations()))
+        assertThat(OptOut.isDeclaredIn(historyMap().get().getMetadata().getAnnotations()))
                 .isTrue();
         store.remove(id, new SourceStatus("fff", "prod/kafka.yaml", "Removed", null));
         TestNamespace.await("the resource to go", () -> at().get() == null);

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ensembled.reconciler.StatusSketch;
-import dev.ensembled.reconciler.cycle.ChangedMeanwhileException;
 import dev.ensembled.reconciler.cycle.SourceChanges;
-import dev.ensembled.reconciler.cycle.SpecRefusedException;
+import dev.ensembled.reconciler.cycle.SpecRejectedException;
+import dev.ensembled.reconciler.cycle.WriteConflictException;
 import dev.ensembled.reconciler.report.EnsembleEvent;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import dev.ensembled.reconciler.spec.model.EnsembleSpec;
@@ -67,7 +67,7 @@ class KubernetesStoreIT extends StoreFixture {
         report(sized("2Gi", null));
 
         assertThatThrownBy(() -> store.accept(resource(SPEC + size.formatted("1Gi")), SYNCED))
-                .isInstanceOf(SpecRefusedException.class)
+                .isInstanceOf(SpecRejectedException.class)
                 .hasMessageContaining("spec.storage.size")
                 .hasMessageContaining("volumes cannot shrink");
 
@@ -83,20 +83,20 @@ class KubernetesStoreIT extends StoreFixture {
 
         // The log volumes have been expanded, so their size cannot be reverted
         assertThatThrownBy(() -> store.accept(resource(SPEC + sizes.formatted("2Gi", "1Gi")), SYNCED))
-                .isInstanceOf(SpecRefusedException.class)
+                .isInstanceOf(SpecRejectedException.class)
                 .hasMessageContaining("spec.storage.log.size")
                 .hasMessageContaining("volumes cannot shrink");
         store.accept(resource(SPEC + sizes.formatted("2Gi", "3Gi")), SYNCED);
         assertThat(store.get(id).orElseThrow().spec().storage().size()).isEqualTo("2Gi");
         // And no volume may become smaller than the smallest existing one
         assertThatThrownBy(() -> store.accept(resource(SPEC + sizes.formatted("1Gi", "3Gi")), SYNCED))
-                .isInstanceOf(SpecRefusedException.class)
+                .isInstanceOf(SpecRejectedException.class)
                 .hasMessageContaining("volumes cannot shrink");
         // Not even by omitting a size whose default is smaller
         store.accept(resource(SPEC + sizes.formatted("20Gi", "3Gi")), SYNCED);
         report(sized("20Gi", "3Gi"));
         assertThatThrownBy(() -> store.accept(resource(SPEC + "  storage: {log: {size: 3Gi}}\n"), SYNCED))
-                .isInstanceOf(SpecRefusedException.class)
+                .isInstanceOf(SpecRejectedException.class)
                 .hasMessageContaining("volumes cannot shrink");
     }
 
@@ -190,7 +190,7 @@ class KubernetesStoreIT extends StoreFixture {
         anotherDaemon().writeStatus(id, before, theirs);
 
         assertThatThrownBy(() -> store.writeStatus(id, before, status(NOTHING_OUTDATED)))
-                .isInstanceOf(ChangedMeanwhileException.class)
+                .isInstanceOf(WriteConflictException.class)
                 .hasMessageContaining("the status of " + id + " was changed; expected the status");
 
         assertThat(anotherDaemon().get(id).orElseThrow().status()).isEqualTo(theirs);
@@ -208,11 +208,11 @@ class KubernetesStoreIT extends StoreFixture {
         at().delete();
         TestNamespace.await("the resource to go", () -> at().get() == null);
         assertThatThrownBy(() -> store.writeStatus(id, ours, EnsembleStatus.empty()))
-                .isInstanceOf(ChangedMeanwhileException.class);
+                .isInstanceOf(WriteConflictException.class);
         anotherDaemon().accept(resource(SPEC), SYNCED);
 
         assertThatThrownBy(() -> store.writeStatus(id, ours, sized("3Gi", "3Gi")))
-                .isInstanceOf(ChangedMeanwhileException.class);
+                .isInstanceOf(WriteConflictException.class);
 
         assertThat(live().getAdditionalProperties().get("status")).isNull();
     }
@@ -238,10 +238,10 @@ class KubernetesStoreIT extends StoreFixture {
         anotherDaemon().accept(resource(delete.replace("1500", "1700")), newer);
 
         assertThatThrownBy(() -> older.accept(resource(delete.replace("1500", "1600")), SYNCED))
-                .isInstanceOf(ChangedMeanwhileException.class);
+                .isInstanceOf(WriteConflictException.class);
         assertThatThrownBy(() -> older.mark(id, SYNCED.with("Held", "line 3: no")))
-                .isInstanceOf(ChangedMeanwhileException.class);
-        assertThatThrownBy(() -> older.remove(id, SYNCED)).isInstanceOf(ChangedMeanwhileException.class);
+                .isInstanceOf(WriteConflictException.class);
+        assertThatThrownBy(() -> older.remove(id, SYNCED)).isInstanceOf(WriteConflictException.class);
 
         assertThat(live().getMetadata().getDeletionTimestamp()).isNull();
         assertThat(anotherDaemon().get(id).orElseThrow().spec().config()).containsEntry("tickTime", "1700");
@@ -258,7 +258,7 @@ class KubernetesStoreIT extends StoreFixture {
         anotherDaemon().accept(resource(SPEC), SYNCED);
 
         assertThatThrownBy(() -> older.accept(resource(SPEC.replace("1500", "1600")), SYNCED))
-                .isInstanceOf(ChangedMeanwhileException.class);
+                .isInstanceOf(WriteConflictException.class);
 
         assertThat(anotherDaemon().get(id).orElseThrow().spec().config()).containsEntry("tickTime", "1500");
     }

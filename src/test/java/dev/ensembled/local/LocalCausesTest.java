@@ -221,7 +221,7 @@ class LocalCausesTest {
 
     /** Kills all servers, and gives the listed ones a new log whose blocks were allocated but never written. */
     private void cutPower(int... ids) throws IOException {
-        ensemble.platform().endAll();
+        ensemble.platform().terminateAll();
         ensemble.platform().close();
         for (int id : ids) {
             Files.write(server(id).resolve("datalog/version-2/log.100001000"), new byte[1 << 20]);

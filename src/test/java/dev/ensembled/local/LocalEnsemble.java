@@ -208,7 +208,7 @@ public final class LocalEnsemble implements AutoCloseable {
     @Override
     public void close() throws IOException {
         backups.close();
-        platform.endAll();
+        platform.terminateAll();
         platform.close();
         probe.close();
     }

@@ -67,7 +67,7 @@ class LocalMembershipTest {
             assertThat(ensemble.platform().pids(ID)).containsAllEntriesOf(pids).hasSize(3);
 
             // When two of three lose their data while they are down, then no server starts with an empty database
-            ensemble.platform().endAll();
+            ensemble.platform().terminateAll();
             ensemble.platform().close();
             lose(2);
             lose(3);
@@ -177,7 +177,7 @@ class LocalMembershipTest {
         Observed before = ensemble.settle(desired(3, 0, Map.of()));
         try (LoadingClient client = LoadingClient.at(address(before, 1))) {
             Polling.within(Duration.ofMinutes(1)).until(() -> client.writes() >= 50);
-            ensemble.platform().endAll();
+            ensemble.platform().terminateAll();
             ensemble.platform().close();
 
             // When the daemon's record is lost
@@ -199,7 +199,7 @@ class LocalMembershipTest {
         // Given three servers, of which one has overwritten snapshots and logs, and another later gets a foreign disk
         Desired three = desired(3, 0, Map.of());
         ensemble.settle(three);
-        ensemble.platform().endAll();
+        ensemble.platform().terminateAll();
         ensemble.platform().close();
         overwrite(server(2).resolve("data/version-2"), "snapshot.");
         overwrite(server(2).resolve("datalog/version-2"), "log.");
@@ -213,7 +213,7 @@ class LocalMembershipTest {
         assertThat(server(2).resolve("data/aside/version-2")).isDirectory();
 
         // And the same happens when it finds another server's data
-        ensemble.platform().endAll();
+        ensemble.platform().terminateAll();
         ensemble.platform().close();
         Files.writeString(server(3).resolve("data/myid"), "7\n");
         ensemble.reopen();
@@ -246,7 +246,7 @@ class LocalMembershipTest {
         Observed before = ensemble.settle(one);
         try (LoadingClient client = LoadingClient.at(address(before, 1))) {
             ensemble.await(one, observed -> client.writes() > 20);
-            ensemble.platform().endAll();
+            ensemble.platform().terminateAll();
             ensemble.platform().close();
             convertToPreviousVersion();
 

@@ -252,7 +252,7 @@ class LocalPlatformTest {
         long pid = ensemble.platform().pids(ID).get(1);
         int port = address(before, 1).port();
 
-        ensemble.platform().endAll();
+        ensemble.platform().terminateAll();
         assertThat(ProcessHandle.of(pid).filter(process -> !ServerProcess.hasEnded(process)))
                 .isEmpty();
         assertThat(Ports.from(port).portInUse()).isEmpty();

@@ -52,7 +52,7 @@ class LocalRecoveryTest {
         try (EarlierSession session = new EarlierSession(address(before, 3).toString());
                 LoadingClient client = LoadingClient.at(address(before, 3))) {
             ensemble.drive(result -> client.writes() > 5);
-            ensemble.platform().endAll();
+            ensemble.platform().terminateAll();
             ensemble.platform().close();
             lose(1);
             lose(2);

@@ -51,7 +51,7 @@ class PlanCommandTest {
     /** No change in these tests restarts a server. */
     private static final class NoInstances extends StubPlatform implements DryRun {
         @Override
-        public Revision wantedRevision(Desired desired) {
+        public Revision targetRevision(Desired desired) {
             throw new AssertionError("no forecast is expected");
         }
 

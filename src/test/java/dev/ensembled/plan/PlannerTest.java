@@ -94,7 +94,7 @@ class PlannerTest {
         }
 
         @Override
-        public Revision wantedRevision(Desired desired) {
+        public Revision targetRevision(Desired desired) {
             return Scene.revision(wanted);
         }
 
@@ -239,7 +239,7 @@ class PlannerTest {
 
     @Test
     void ensembleThatDoesNotExistIsCreated() {
-        scene = Scene.of(3).unborn().withoutTarget();
+        scene = Scene.of(3).notBootstrapped().withoutTarget();
 
         CommitPlan plan = plan(file("kafka.yaml", yaml(3, 0, "60")));
 

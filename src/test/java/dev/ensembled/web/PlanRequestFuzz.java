@@ -44,7 +44,7 @@ public final class PlanRequestFuzz {
     /** With this platform, the plan reports that each ensemble could not be observed. */
     private static final class Unreachable implements DryRun {
         @Override
-        public Revision wantedRevision(Desired desired) {
+        public Revision targetRevision(Desired desired) {
             throw new RetryLaterException("no answer from the API server", null);
         }
 

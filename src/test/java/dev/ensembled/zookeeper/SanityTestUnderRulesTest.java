@@ -200,7 +200,7 @@ class SanityTestUnderRulesTest {
                 sockets.add(new Socket(
                         InetAddress.getLoopbackAddress(), servers.address(1).port()));
             }
-            servers.until(1, server -> server instanceof Server.Unknown unknown && unknown.turnedAway());
+            servers.until(1, server -> server instanceof Server.Unknown unknown && unknown.rejectedProbe());
             assertThat(new ZooKeeperSanityTest(id -> List.of(), Duration.ofSeconds(2))
                             .writeAndReadBack(ID, servers.address(1), servers.address(1)))
                     .isInstanceOfSatisfying(Outcome.SanityTestFailed.class, unproven -> {

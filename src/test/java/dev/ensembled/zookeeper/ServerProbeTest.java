@@ -201,7 +201,7 @@ class ServerProbeTest {
         assertThat(ServerProbe.disconnected(new HostPort("zk-0", 2181), unreachable))
                 .isInstanceOfSatisfying(Server.Unknown.class, server -> {
                     assertThat(server.detail()).contains("unreachable").contains("check the network");
-                    assertThat(server.turnedAway()).isFalse();
+                    assertThat(server.rejectedProbe()).isFalse();
                 });
     }
 

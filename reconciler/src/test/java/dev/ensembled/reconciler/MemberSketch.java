@@ -282,7 +282,7 @@ public final class MemberSketch {
         return this;
     }
 
-    public MemberSketch turnedAway() {
+    public MemberSketch rejectedProbe() {
         server = new Server.Unknown("it closed the connection without an answer to mntr", Server.Failure.TURNED_AWAY);
         return this;
     }

@@ -243,7 +243,7 @@ public final class Scene {
     }
 
     /** No server has ever served, and nothing exists except what the test adds. */
-    public Scene unborn() {
+    public Scene notBootstrapped() {
         born = false;
         proven = false;
         members.values().forEach(MemberSketch::withoutInstance);

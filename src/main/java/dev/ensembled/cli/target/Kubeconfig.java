@@ -44,8 +44,9 @@ final class Kubeconfig {
                         options));
     }
 
-    static ClusterSurroundings surroundings(Optional<Path> file, Optional<String> context, String daemonNamespace) {
-        return new ClusterSurroundings(client(withShortTimeouts(config(file, context))), daemonNamespace);
+    static ClusterDiagnosticsCollector surroundings(
+            Optional<Path> file, Optional<String> context, String daemonNamespace) {
+        return new ClusterDiagnosticsCollector(client(withShortTimeouts(config(file, context))), daemonNamespace);
     }
 
     private static Config withShortTimeouts(Config config) {

@@ -1,7 +1,7 @@
 package dev.ensembled.cli.target;
 
-import dev.ensembled.cli.report.LocalSurroundings;
-import dev.ensembled.cli.report.Surroundings;
+import dev.ensembled.cli.report.DiagnosticsCollector;
+import dev.ensembled.cli.report.LocalDiagnosticsCollector;
 import dev.ensembled.client.Ensembles;
 import dev.ensembled.client.LocalEnsembles;
 import dev.ensembled.client.TargetException;
@@ -126,9 +126,9 @@ public final class TargetOptions {
     }
 
     /** Opens the source of diagnostics for a report. */
-    public Surroundings surroundings(String daemonNamespace) {
+    public DiagnosticsCollector surroundings(String daemonNamespace) {
         return localDirectory()
-                .<Surroundings>map(LocalSurroundings::new)
+                .<DiagnosticsCollector>map(LocalDiagnosticsCollector::new)
                 .orElseGet(() -> Kubeconfig.surroundings(
                         Optional.ofNullable(options.kubeconfig),
                         Optional.ofNullable(options.context),

@@ -30,7 +30,7 @@ public final class StatusJson {
         root.put("namespace", ensemble.id().namespace());
         root.put("name", ensemble.id().name());
         root.put("state", summary.state().toString());
-        root.put("needsPerson", Summary.needsAPerson(ensemble));
+        root.put("needsPerson", Summary.needsUserAction(ensemble));
         root.put("reason", summary.reason());
         if (summary.since() != null) {
             root.put("since", summary.since());

@@ -142,7 +142,7 @@ public record ServerCertificate(List<X509Certificate> chain, PrivateKey key, Lis
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
                     keys.getKeyManagers(),
-                    new TrustManager[] {new NamelessTrustManager(trustManager(authorities))},
+                    new TrustManager[] {new NoHostnameTrustManager(trustManager(authorities))},
                     null);
             return context;
         } catch (GeneralSecurityException | IOException e) {

@@ -15,7 +15,7 @@ public record OversizedCommit(String commit, ExplainedException failure, Deadlin
         return new OversizedCommit(commit, failure, Deadline.in(RETRY_INTERVAL));
     }
 
-    public boolean isStill(String newest) {
+    public boolean stillAppliesTo(String newest) {
         return commit.equals(newest) && !until.passed();
     }
 }

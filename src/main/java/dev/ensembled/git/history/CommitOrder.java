@@ -55,7 +55,7 @@ public final class CommitOrder {
      * @throws ExplainedException if the commit may not be accepted, or that cannot be determined
      * @throws IOException if the history cannot be examined now
      */
-    public List<String> require(Tip next, Descent.Proof proof) throws ExplainedException, IOException {
+    public List<String> require(Tip next, Ancestry.Proof proof) throws ExplainedException, IOException {
         List<String> notes = new ArrayList<>(settings.reference().notes(next));
         recorded = last();
         Optional<AcceptedCommit> last = recorded.filter(this::applies);
@@ -111,7 +111,7 @@ public final class CommitOrder {
                 && last.reference().equals(settings.reference().text());
     }
 
-    private List<String> require(AcceptedCommit last, Tip next, Descent.Proof proof)
+    private List<String> require(AcceptedCommit last, Tip next, Ancestry.Proof proof)
             throws ExplainedException, IOException {
         Movement movement = settings.reference().movement(last.commit(), Optional.ofNullable(last.tag()), next);
         if (settings.allowRewrite()) {
@@ -124,18 +124,18 @@ public final class CommitOrder {
                     "Push a tag of at least the last accepted version, " + orAllow());
         }
         if (movement.mustDescend()) {
-            requireDescent(last, next, proof);
+            requireAncestry(last, next, proof);
         }
         return movement.notes();
     }
 
-    private void requireDescent(AcceptedCommit last, Tip next, Descent.Proof proof)
+    private void requireAncestry(AcceptedCommit last, Tip next, Ancestry.Proof proof)
             throws ExplainedException, IOException {
         Optional<Rejection> before = rejection.filter(cached -> cached.matches(last.commit(), next));
         if (before.isPresent()) {
             throw before.get().failure();
         }
-        Descent found = proof.of(next.commit(), ObjectId.fromString(last.commit()));
+        Ancestry found = proof.of(next.commit(), ObjectId.fromString(last.commit()));
         if (!found.proven()) {
             ExplainedException failure =
                     explainRejection(last.commit(), next.commit().name(), found);
@@ -144,7 +144,7 @@ public final class CommitOrder {
         }
     }
 
-    private ExplainedException explainRejection(String last, String next, Descent found) {
+    private ExplainedException explainRejection(String last, String next, Ancestry found) {
         String subject = "commit " + next + " of " + settings.reference().text() + " in " + settings.url();
         if (found.unknown().isPresent()) {
             return new ExplainedException(

@@ -20,7 +20,7 @@ public enum FetchFilter {
     }
 
     /** Whether files may be left out because of their size. */
-    public boolean leavesOut() {
+    public boolean omitsLargeFiles() {
         return this != EVERYTHING;
     }
 

@@ -5,7 +5,7 @@ import dev.ensembled.common.LogEntry;
 import dev.ensembled.common.LogKey;
 import dev.ensembled.git.failure.LimitExceededException;
 import dev.ensembled.git.history.AncestorSearch;
-import dev.ensembled.git.history.Descent;
+import dev.ensembled.git.history.Ancestry;
 import dev.ensembled.git.settings.GitSettings;
 import java.io.IOException;
 import java.util.List;
@@ -55,7 +55,7 @@ public final class HistoryFetch {
         this.settings = settings;
         this.monitor = monitor;
         this.limits = PackLimits.ofHistory();
-        this.filters = LocalClone.extent(clone).leavesOut()
+        this.filters = LocalClone.extent(clone).omitsLargeFiles()
                 ? List.of(FetchFilter.onlyCommits(), FetchFilter.noFiles(), FilterSpec.NO_FILTER)
                 : List.of(FilterSpec.NO_FILTER);
     }
@@ -65,8 +65,8 @@ public final class HistoryFetch {
      *
      * @throws IOException if the server cannot be reached, or the clone is damaged
      */
-    public Descent of(ObjectId commit, ObjectId ancestor) throws IOException {
-        Optional<Descent> result = search(clone, commit, ancestor);
+    public Ancestry of(ObjectId commit, ObjectId ancestor) throws IOException {
+        Optional<Ancestry> result = search(clone, commit, ancestor);
         if (result.isPresent()) {
             return result.get();
         }
@@ -77,7 +77,7 @@ public final class HistoryFetch {
                     return result.get();
                 }
             }
-            return Descent.unknown("they are more than " + DEPTHS[DEPTHS.length - 1] + " generations apart");
+            return Ancestry.unknown("they are more than " + DEPTHS[DEPTHS.length - 1] + " generations apart");
         } catch (TransportException e) {
             return undecided(e);
         } finally {
@@ -89,7 +89,7 @@ public final class HistoryFetch {
      * Fetches the history to the given depth, and searches it. Each step uses a new repository: otherwise the request
      * would list all commits of the previous step, which JGit cannot do with protocol version 0.
      */
-    private Optional<Descent> fetchAndSearch(ObjectId commit, ObjectId ancestor, int depth) throws IOException {
+    private Optional<Ancestry> fetchAndSearch(ObjectId commit, ObjectId ancestor, int depth) throws IOException {
         try (Repository history = LocalClone.createTemporary(clone, limits)) {
             history.getObjectDatabase().setShallowCommits(Set.of(commit));
             setTip(history, commit);
@@ -98,27 +98,27 @@ public final class HistoryFetch {
         }
     }
 
-    private static Descent undecided(TransportException failure) throws TransportException {
+    private static Ancestry undecided(TransportException failure) throws TransportException {
         Optional<LimitExceededException> limit = LimitExceededException.in(failure);
         if (limit.isPresent()) {
-            return Descent.unknown(
+            return Ancestry.unknown(
                     "the history between them exceeds a limit: " + limit.get().getMessage());
         }
         if (ShallowFetch.isRejection(failure)) {
-            return Descent.unknown(
+            return Ancestry.unknown(
                     "the server refuses to send the history: " + DisplayText.oneLine(failure.getMessage()));
         }
         throw failure;
     }
 
-    private Optional<Descent> search(Repository repository, ObjectId commit, ObjectId ancestor) throws IOException {
+    private Optional<Ancestry> search(Repository repository, ObjectId commit, ObjectId ancestor) throws IOException {
         try (ObjectReader objects = repository.newObjectReader()) {
             return switch (new AncestorSearch(objects, monitor::isCancelled).run(commit, ancestor)) {
-                case FOUND -> Optional.of(Descent.PROVEN);
-                case NOT_FOUND -> Optional.of(Descent.EXCLUDED);
+                case FOUND -> Optional.of(Ancestry.PROVEN);
+                case NOT_FOUND -> Optional.of(Ancestry.EXCLUDED);
                 case INCOMPLETE -> Optional.empty();
                 case TOO_LONG ->
-                    Optional.of(Descent.unknown(
+                    Optional.of(Ancestry.unknown(
                             "there are more than " + AncestorSearch.MOST_COMMITS + " commits between them"));
                 case CANCELLED -> throw new IOException("cancelled");
             };

@@ -2,7 +2,7 @@ package dev.ensembled.git.transport;
 
 import dev.ensembled.common.ExplainedException;
 import dev.ensembled.git.failure.MissingReference;
-import dev.ensembled.git.history.Descent;
+import dev.ensembled.git.history.Ancestry;
 import dev.ensembled.git.pack.HistoryFetch;
 import dev.ensembled.git.pack.PackLimits;
 import dev.ensembled.git.pack.ShallowFetch;
@@ -75,7 +75,7 @@ public final class Remote implements AutoCloseable {
     }
 
     /** Determines whether the last transferred commit is a descendant of {@code ancestor}. */
-    public Descent descent(Repository local, ProgressMonitor monitor, ObjectId commit, ObjectId ancestor)
+    public Ancestry descent(Repository local, ProgressMonitor monitor, ObjectId commit, ObjectId ancestor)
             throws IOException {
         http.limitResponses(PackLimits.ofHistory().bytes() + HttpConnections.MAX_REF_LIST_BYTES);
         try {

@@ -4,8 +4,8 @@ import dev.ensembled.common.ExplainedException;
 import dev.ensembled.git.failure.MissingReference;
 import dev.ensembled.git.failure.UnsupportedFormat;
 import dev.ensembled.git.history.AncestorSearch;
+import dev.ensembled.git.history.Ancestry;
 import dev.ensembled.git.history.CommitOrder;
-import dev.ensembled.git.history.Descent;
 import dev.ensembled.git.reference.Tip;
 import dev.ensembled.git.settings.GitSettings;
 import dev.ensembled.git.signature.SignatureGate;
@@ -95,14 +95,14 @@ public final class FileRepositoryReader {
         return tip.get();
     }
 
-    private static Descent descent(ObjectReader objects, ObjectId commit, ObjectId ancestor, Progress progress)
+    private static Ancestry descent(ObjectReader objects, ObjectId commit, ObjectId ancestor, Progress progress)
             throws IOException {
         return switch (new AncestorSearch(objects, progress::isCancelled).run(commit, ancestor)) {
-            case FOUND -> Descent.PROVEN;
-            case NOT_FOUND -> Descent.EXCLUDED;
-            case INCOMPLETE -> Descent.unknown("the repository is shallow, and lacks a part of the history");
+            case FOUND -> Ancestry.PROVEN;
+            case NOT_FOUND -> Ancestry.EXCLUDED;
+            case INCOMPLETE -> Ancestry.unknown("the repository is shallow, and lacks a part of the history");
             case TOO_LONG ->
-                Descent.unknown("there are more than " + AncestorSearch.MOST_COMMITS + " commits between them");
+                Ancestry.unknown("there are more than " + AncestorSearch.MOST_COMMITS + " commits between them");
             case CANCELLED -> throw new IOException("cancelled");
         };
     }

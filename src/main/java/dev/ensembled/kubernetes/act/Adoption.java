@@ -4,7 +4,7 @@ import dev.ensembled.kubernetes.client.ApiFailure;
 import dev.ensembled.kubernetes.client.EnsembleObjects;
 import dev.ensembled.kubernetes.client.MergePatch;
 import dev.ensembled.kubernetes.client.RecentWrites;
-import dev.ensembled.kubernetes.observe.FormerOwner;
+import dev.ensembled.kubernetes.observe.PreviousOwner;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.desired.Manifests;
@@ -48,14 +48,14 @@ public record Adoption(
      */
     public Outcome take(Desired desired, Shape shape, EnsembleObjects live, EnsembleStep.Apply step) {
         ObjectNames names = ObjectNames.of(desired);
-        Optional<FormerOwner> owner =
-                FormerOwner.of(live.all().filter(names::isNamed).toList());
+        Optional<PreviousOwner> owner =
+                PreviousOwner.of(live.all().filter(names::isNamed).toList());
         if (owner.isPresent()) {
             return new Outcome.Blocked(
                     Gate.FOREIGN_OBJECT,
                     "the ensemble is still managed by " + owner.get().owner() + ", which would undo the changes of"
                             + " ensembled. Nothing was changed. To continue, "
-                            + owner.get().farewell());
+                            + owner.get().releaseInstructions());
         }
         return ApiFailure.expecting("adopt " + names.id(), () -> {
             Stream.concat(live.pods().stream(), live.claims().stream())

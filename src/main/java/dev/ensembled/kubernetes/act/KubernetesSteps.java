@@ -129,7 +129,7 @@ public final class KubernetesSteps {
         @Override
         public Outcome visit(EnsembleStep.Reconfigure step) {
             Outcome noPlainClients = step.change() == MembershipChange.CLOSE_PLAIN_PORT
-                    ? new PlainClients(administration).haveLeft(names, fresh.read(names))
+                    ? new PlainClients(administration).checkDisconnected(names, fresh.read(names))
                     : new Outcome.Applied();
             return noPlainClients.isApplied()
                     ? administration.reconfigure(
@@ -148,7 +148,7 @@ public final class KubernetesSteps {
                     ? statefulSets.scaleDown(
                             names,
                             shapes.released(
-                                    desired, shapes.of(desired, step.replicas()).withPlaces(step.replicas())),
+                                    desired, shapes.of(desired, step.replicas()).withReplicaCount(step.replicas())),
                             step)
                     : volumes;
         }

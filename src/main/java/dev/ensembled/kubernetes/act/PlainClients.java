@@ -17,7 +17,7 @@ public record PlainClients(Administration administration) {
     private static final int MAX_LISTED = 5;
 
     /** Checks that no client has a session on any server's plaintext port. */
-    public Outcome haveLeft(ObjectNames names, EnsembleObjects live) {
+    public Outcome checkDisconnected(ObjectNames names, EnsembleObjects live) {
         Map<String, Long> sessions = ClientPorts.of(names, live, Optional::empty).plain().values().stream()
                 .flatMap(port -> administration.clients(port).stream())
                 .collect(Collectors.groupingBy(Function.identity(), TreeMap::new, Collectors.counting()));

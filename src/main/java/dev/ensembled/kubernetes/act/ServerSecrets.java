@@ -1,6 +1,6 @@
 package dev.ensembled.kubernetes.act;
 
-import dev.ensembled.kubernetes.client.RememberedSecrets;
+import dev.ensembled.kubernetes.client.CachingSecretStore;
 import dev.ensembled.kubernetes.observe.ObjectShapes;
 import dev.ensembled.kubernetes.observe.Workload;
 import dev.ensembled.reconciler.cycle.Outcome;
@@ -24,7 +24,7 @@ import java.util.List;
  */
 public record ServerSecrets(SuperUserSecrets superUser, ServerCertificates certificates, UserSecrets users) {
     public static ServerSecrets of(KubernetesClient client, Clock clock) {
-        RememberedSecrets secrets = new RememberedSecrets(client, clock);
+        CachingSecretStore secrets = new CachingSecretStore(client, clock);
         return new ServerSecrets(
                 new SuperUserSecrets(client, secrets),
                 new ServerCertificates(secrets, clock),

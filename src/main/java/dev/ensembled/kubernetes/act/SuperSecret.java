@@ -71,7 +71,7 @@ record SuperSecret(Secret secret) {
 
     /** Whether the Secret has the annotations that keep other tools from managing it. */
     boolean hasOptOut() {
-        return OptOut.isSaidBy(secret.getMetadata().getAnnotations());
+        return OptOut.isDeclaredIn(secret.getMetadata().getAnnotations());
     }
 
     int rotation() {

@@ -3,8 +3,8 @@ package dev.ensembled.kubernetes.act;
 import dev.ensembled.common.LogEntry;
 import dev.ensembled.common.LogKey;
 import dev.ensembled.kubernetes.client.ApiFailure;
+import dev.ensembled.kubernetes.client.CachingSecretStore;
 import dev.ensembled.kubernetes.client.RecentWrites;
-import dev.ensembled.kubernetes.client.RememberedSecrets;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.desired.Desired;
 import dev.ensembled.reconciler.desired.Digest;
@@ -30,9 +30,9 @@ public final class SuperUserSecrets {
     private static final Logger LOG = Logger.getLogger(SuperUserSecrets.class);
 
     private final KubernetesClient client;
-    private final RememberedSecrets secrets;
+    private final CachingSecretStore secrets;
 
-    public SuperUserSecrets(KubernetesClient client, RememberedSecrets secrets) {
+    public SuperUserSecrets(KubernetesClient client, CachingSecretStore secrets) {
         this.client = client;
         this.secrets = secrets;
     }

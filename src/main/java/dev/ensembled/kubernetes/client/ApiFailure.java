@@ -1,9 +1,9 @@
 package dev.ensembled.kubernetes.client;
 
-import dev.ensembled.reconciler.cycle.ChangedMeanwhileException;
 import dev.ensembled.reconciler.cycle.Outcome;
 import dev.ensembled.reconciler.cycle.PlatformRejectionException;
 import dev.ensembled.reconciler.cycle.RetryLaterException;
+import dev.ensembled.reconciler.cycle.WriteConflictException;
 import dev.ensembled.reconciler.rollout.decision.Gate;
 import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.api.model.StatusCause;
@@ -117,7 +117,7 @@ public record ApiFailure(KubernetesClientException cause) {
     public RetryLaterException retryLater(String action) {
         String reason = action + ": " + explained();
         if (isConflict()) {
-            return new ChangedMeanwhileException(reason, cause);
+            return new WriteConflictException(reason, cause);
         }
         return refused() ? new PlatformRejectionException(reason, cause) : new RetryLaterException(reason, cause);
     }

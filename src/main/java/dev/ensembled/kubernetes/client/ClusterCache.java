@@ -49,7 +49,7 @@ import org.jboss.logging.Logger;
 public final class ClusterCache implements AutoCloseable {
     public static final ResourceDefinitionContext RESOURCE = new ResourceDefinitionContext.Builder()
             .withGroup(ZooKeeperEnsemble.GROUP)
-            .withVersion(ZooKeeperEnsemble.FORMER_VERSION)
+            .withVersion(ZooKeeperEnsemble.PREVIOUS_VERSION)
             .withKind("ZooKeeperEnsemble")
             .withPlural("zookeeperensembles")
             .withNamespaced(true)

@@ -59,7 +59,7 @@ public final class KubernetesClients {
      * are copied field by field, because a client certificate from the environment would take precedence over the
      * token.
      */
-    public static KubernetesClient ofPerson(String token) {
+    public static KubernetesClient forUserToken(String token) {
         Config daemonConfig = Config.autoConfigure(null);
         Config userConfig = new ConfigBuilder(Config.empty())
                 .withMasterUrl(daemonConfig.getMasterUrl())

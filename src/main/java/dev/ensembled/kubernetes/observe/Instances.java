@@ -104,7 +104,7 @@ final class Instances {
         }
         JsonNode live = CanonicalJson.tree(pod);
         boolean edited = FieldOwner.of(IMAGE, live, RecentWrites.FIELD_MANAGER).isPresent()
-                && !FieldOwner.isCreators(IMAGE, NAME, live);
+                && !FieldOwner.isOwnedByCreator(IMAGE, NAME, live);
         return edited ? digest : Optional.empty();
     }
 

@@ -55,7 +55,7 @@ public final class ObjectShapes {
                 .map(Volume::getPersistentVolumeClaim)
                 .filter(Objects::nonNull)
                 .flatMap(claim -> names.claim(claim.getClaimName()).stream())
-                .anyMatch(Claim::isOfLog);
+                .anyMatch(Claim::isLogVolume);
         if (!mounts) {
             return LogVolume.SHARED;
         }
@@ -92,7 +92,7 @@ public final class ObjectShapes {
                                 .filter(claim -> claim.getMetadata().getDeletionTimestamp() == null)
                                 .flatMap(
                                         claim -> names.claim(claim.getMetadata().getName()).stream())
-                                .anyMatch(Claim::isOfLog));
+                                .anyMatch(Claim::isLogVolume));
         return hasLogs ? LogVolume.LEAVING : LogVolume.SHARED;
     }
 
@@ -200,8 +200,8 @@ public final class ObjectShapes {
                 && ObjectNames.of(desired)
                         .claim(claim.getMetadata().getName())
                         // Without the claim template, a log volume's PVC is a leftover that no pod waits for.
-                        .filter(place -> !place.isOfLog() || hasLogTemplate(ObjectNames.of(desired), set))
-                        .filter(place -> differsFromSpec(desired.spec().storage(), place.isOfLog(), claim))
+                        .filter(place -> !place.isLogVolume() || hasLogTemplate(ObjectNames.of(desired), set))
+                        .filter(place -> differsFromSpec(desired.spec().storage(), place.isLogVolume(), claim))
                         .isPresent();
     }
 

@@ -165,7 +165,7 @@ public record ObjectStates(
     private List<ObjectState> unmarked(List<ObjectState> states) {
         Set<String> known = states.stream().map(ObjectState::label).collect(Collectors.toSet());
         return live.kept(names)
-                .filter(object -> !OptOut.isSaidBy(object.getMetadata().getAnnotations()) || lacksLabels(object))
+                .filter(object -> !OptOut.isDeclaredIn(object.getMetadata().getAnnotations()) || lacksLabels(object))
                 .map(this::unmarked)
                 .filter(state -> !known.contains(state.label()))
                 .toList();

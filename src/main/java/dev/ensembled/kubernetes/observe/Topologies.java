@@ -156,7 +156,7 @@ public final class Topologies {
         boolean hasLog = ObjectShapes.hasLogTemplate(names, live.statefulSet().orElseThrow());
         return live.claims().stream()
                 .filter(claim -> names.claim(claim.getMetadata().getName())
-                        .filter(place -> place.member() == member.id() && (hasLog || !place.isOfLog()))
+                        .filter(place -> place.member() == member.id() && (hasLog || !place.isLogVolume()))
                         .isPresent())
                 .toList();
     }

@@ -47,7 +47,7 @@ public final class Volumes {
         return claims.stream()
                 .flatMap(claim -> names.claim(claim.getMetadata().getName()).stream()
                         // After the transaction log has moved away, its PVCs are kept but belong to no server.
-                        .filter(place -> hasLog || !place.isOfLog())
+                        .filter(place -> hasLog || !place.isLogVolume())
                         .map(place -> volume(claim, place.template(), place.member(), now)
                                 .from(origin(claim, templates))))
                 .sorted(Comparator.comparing(Volume::member).thenComparing(Volume::template))

@@ -4,7 +4,7 @@ import dev.ensembled.common.LogEntry;
 import dev.ensembled.common.LogKey;
 import dev.ensembled.kubernetes.client.Precondition;
 import dev.ensembled.kubernetes.client.RecentWrites;
-import dev.ensembled.reconciler.cycle.ChangedMeanwhileException;
+import dev.ensembled.reconciler.cycle.WriteConflictException;
 import dev.ensembled.reconciler.desired.ObjectNames;
 import dev.ensembled.reconciler.desired.OptOut;
 import dev.ensembled.reconciler.history.History;
@@ -49,7 +49,7 @@ record HistoryMaps(KubernetesClient client) {
     /**
      * Replaces the stored history.
      *
-     * @throws ChangedMeanwhileException if the stored history is not the one on which the new one is based
+     * @throws WriteConflictException if the stored history is not the one on which the new one is based
      */
     void write(ObjectNames names, History before, History history) {
         Optional<ConfigMap> stored = stored(names);
@@ -62,7 +62,7 @@ record HistoryMaps(KubernetesClient client) {
             return;
         }
         if (!HistoryText.of(history(names, stored)).equals(HistoryText.of(before))) {
-            throw new ChangedMeanwhileException(
+            throw new WriteConflictException(
                     "ConfigMap/" + names.history() + " was changed; expected the history that was read or written last",
                     null);
         }

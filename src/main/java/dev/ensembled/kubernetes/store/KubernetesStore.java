@@ -6,9 +6,9 @@ import dev.ensembled.common.LogEntry;
 import dev.ensembled.common.LogKey;
 import dev.ensembled.kubernetes.client.ApiFailure;
 import dev.ensembled.kubernetes.client.ClusterCache;
-import dev.ensembled.reconciler.cycle.ChangedMeanwhileException;
 import dev.ensembled.reconciler.cycle.EnsembleStore;
 import dev.ensembled.reconciler.cycle.SourceChanges;
+import dev.ensembled.reconciler.cycle.WriteConflictException;
 import dev.ensembled.reconciler.desired.CanonicalJson;
 import dev.ensembled.reconciler.desired.ObjectNames;
 import dev.ensembled.reconciler.history.History;
@@ -218,7 +218,7 @@ public final class KubernetesStore implements EnsembleStore {
         ApiFailure.calling("write the status of " + id, () -> {
             resources.change(id, stored -> {
                 GenericKubernetesResource read = stored.filter(found -> hasStatus(found, before))
-                        .orElseThrow(() -> new ChangedMeanwhileException(
+                        .orElseThrow(() -> new WriteConflictException(
                                 "the status of " + id
                                         + (stored.isPresent() ? " was changed" : " does not exist any more")
                                         + "; expected the status that this cycle is based on",

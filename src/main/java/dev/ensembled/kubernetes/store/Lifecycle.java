@@ -7,15 +7,15 @@ import dev.ensembled.common.LogEntry;
 import dev.ensembled.common.LogKey;
 import dev.ensembled.kubernetes.client.ApiFailure;
 import dev.ensembled.kubernetes.client.ClusterCache;
-import dev.ensembled.reconciler.cycle.ChangedMeanwhileException;
 import dev.ensembled.reconciler.cycle.PlatformRejectionException;
 import dev.ensembled.reconciler.cycle.RetryLaterException;
+import dev.ensembled.reconciler.cycle.WriteConflictException;
 import dev.ensembled.reconciler.desired.CanonicalJson;
 import dev.ensembled.reconciler.desired.ObjectNames;
 import dev.ensembled.reconciler.report.EnsembleEvent;
 import dev.ensembled.reconciler.spec.model.AdoptSpec;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
-import dev.ensembled.reconciler.spec.read.FormerNames;
+import dev.ensembled.reconciler.spec.read.DeprecatedFieldNames;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -123,7 +123,7 @@ public final class Lifecycle implements AutoCloseable {
 
     private static JsonNode spec(GenericKubernetesResource resource) {
         ObjectNode tree = (ObjectNode) CanonicalJson.tree(resource.getAdditionalProperties());
-        FormerNames.replaceIn(tree);
+        DeprecatedFieldNames.replaceIn(tree);
         return tree.path("spec");
     }
 
@@ -148,7 +148,7 @@ public final class Lifecycle implements AutoCloseable {
             }
             failures.remove(id);
         } catch (RetryLaterException e) {
-            retry(id, e.getMessage(), e instanceof ChangedMeanwhileException);
+            retry(id, e.getMessage(), e instanceof WriteConflictException);
         } catch (KubernetesClientException e) {
             ApiFailure failure = new ApiFailure(e);
             retry(id, failure.explained(), failure.isConflict() || failure.notFound());

@@ -2,9 +2,9 @@ package dev.ensembled.kubernetes.store;
 
 import dev.ensembled.kubernetes.client.ApiFailure;
 import dev.ensembled.reconciler.accept.SourceState;
-import dev.ensembled.reconciler.cycle.ChangedMeanwhileException;
 import dev.ensembled.reconciler.cycle.SourceChanges;
-import dev.ensembled.reconciler.cycle.SpecRefusedException;
+import dev.ensembled.reconciler.cycle.SpecRejectedException;
+import dev.ensembled.reconciler.cycle.WriteConflictException;
 import dev.ensembled.reconciler.desired.CanonicalJson;
 import dev.ensembled.reconciler.desired.Drift;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
@@ -101,7 +101,7 @@ record ResourceChanges(
     private void requireBasis(EnsembleId id, Optional<GenericKubernetesResource> stored) {
         Optional<StoredEnsemble> now = stored.filter(KubernetesStore::remains).flatMap(readings::valid);
         if (!basis.holds(id, now)) {
-            throw new ChangedMeanwhileException(
+            throw new WriteConflictException(
                     "the resource of " + id
                             + now.map(found -> " is at generation " + found.generation() + " of commit "
                                             + found.source()
@@ -120,7 +120,7 @@ record ResourceChanges(
         } catch (KubernetesClientException e) {
             ApiFailure failure = new ApiFailure(e);
             if (failure.refusedContent()) {
-                throw new SpecRefusedException(failure.message(), e);
+                throw new SpecRejectedException(failure.message(), e);
             }
             throw e;
         }

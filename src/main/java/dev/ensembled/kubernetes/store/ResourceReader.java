@@ -12,7 +12,7 @@ import dev.ensembled.reconciler.spec.model.EnsembleSpec;
 import dev.ensembled.reconciler.spec.model.EnsembleStatus;
 import dev.ensembled.reconciler.spec.model.ServiceSpec;
 import dev.ensembled.reconciler.spec.model.StoredEnsemble;
-import dev.ensembled.reconciler.spec.read.FormerNames;
+import dev.ensembled.reconciler.spec.read.DeprecatedFieldNames;
 import dev.ensembled.reconciler.spec.read.Mirror;
 import dev.ensembled.reconciler.spec.read.ParsedCommit;
 import dev.ensembled.reconciler.spec.read.SourceFile;
@@ -68,7 +68,7 @@ record ResourceReader(KubernetesSerialization serialization, Policy policy, Mirr
         if (strict.spec().isPresent()) {
             return strict;
         }
-        Spec lenient = spec(resource, policy.withoutLimitsOfPods());
+        Spec lenient = spec(resource, policy.withoutPodLimits());
         return new Spec(lenient.spec().map(this::withAllowedService), lenient.digest(), strict.violations());
     }
 
@@ -191,7 +191,7 @@ record ResourceReader(KubernetesSerialization serialization, Policy policy, Mirr
                 .put("name", resource.getMetadata().getName())
                 .put("namespace", resource.getMetadata().getNamespace());
         file.set("spec", root.path("spec").isMissingNode() ? JSON.createObjectNode() : root.path("spec"));
-        FormerNames.replaceIn(file);
+        DeprecatedFieldNames.replaceIn(file);
         return JSON.writeValueAsString(file);
     }
 }

@@ -8,8 +8,8 @@ import dev.ensembled.kubernetes.client.Precondition;
 import dev.ensembled.kubernetes.client.RecentWrites;
 import dev.ensembled.kubernetes.client.ResourceInformers;
 import dev.ensembled.kubernetes.client.WatchDelay;
-import dev.ensembled.reconciler.cycle.ChangedMeanwhileException;
 import dev.ensembled.reconciler.cycle.RetryLaterException;
+import dev.ensembled.reconciler.cycle.WriteConflictException;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -254,8 +254,7 @@ final class Resources {
     /** Records a write. The client returns null for a patch of a resource that no longer exists. */
     private GenericKubernetesResource wrote(GenericKubernetesResource resource) {
         if (resource == null) {
-            throw new ChangedMeanwhileException(
-                    "the resource does not exist any more; expected it as it was read", null);
+            throw new WriteConflictException("the resource does not exist any more; expected it as it was read", null);
         }
         written.merge(ResourceReader.id(resource), version(resource), Math::max);
         return resource;

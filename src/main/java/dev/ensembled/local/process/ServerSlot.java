@@ -76,7 +76,7 @@ public final class ServerSlot {
 
     /** Returns why the server is not serving, if its log shows a known cause. */
     public Optional<Diagnosis> diagnosis(SlotState observed, Server server) {
-        return new ServerTroubles(files, observed).diagnosis(server, clock.instant());
+        return new ServerDiagnostics(files, observed).diagnosis(server, clock.instant());
     }
 
     /**
@@ -101,7 +101,7 @@ public final class ServerSlot {
         long total = disk.getTotalSpace();
         int percent = total > 0 && free < LOW_SPACE_BYTES ? (int) (100 - 100 * free / total) : 0;
         String log =
-                new ServerTroubles(files, observed).logSince(clock.instant().minus(DiskReport.WINDOW));
+                new ServerDiagnostics(files, observed).logSince(clock.instant().minus(DiskReport.WINDOW));
         return new DiskReport(percent, 0, DiskReport.parse(log).slowFsyncMillis());
     }
 

@@ -132,7 +132,7 @@ public final class Supervisor implements AutoCloseable {
     }
 
     /** Stops all servers, even if some fail to stop. The exception reports those that failed. */
-    public void endAll() throws IOException {
+    public void terminateAll() throws IOException {
         List<IOException> failures = new ArrayList<>();
         slots.values().forEach(servers -> servers.values().forEach(ServerSlot::signalKill));
         for (EnsembleId ensemble : List.copyOf(slots.keySet())) {

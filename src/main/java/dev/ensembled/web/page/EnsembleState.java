@@ -61,7 +61,7 @@ public enum EnsembleState {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    public boolean needsPerson() {
+    public boolean needsUserAction() {
         return this == STALLED || this == HELD;
     }
 

@@ -29,7 +29,7 @@ import java.util.Optional;
  */
 public record EnsembleView(
         EnsembleRow row,
-        RollLine roll,
+        RolloutTimeline roll,
         List<ServerRow> servers,
         GateView gate,
         String rejection,
@@ -50,8 +50,8 @@ public record EnsembleView(
         EnsembleRow row = EnsembleRow.of(id, latest);
         return latest.result()
                 .map(result -> of(row, result, options, HistoryView.of(result.history(), now), now))
-                .orElseGet(() ->
-                        new EnsembleView(row, RollLine.NONE, List.of(), null, "", "", "", "", "", "", "", List.of()));
+                .orElseGet(() -> new EnsembleView(
+                        row, RolloutTimeline.NONE, List.of(), null, "", "", "", "", "", "", "", List.of()));
     }
 
     /** Returns the view without the history; empty unless a rollout is active. */
@@ -70,7 +70,7 @@ public record EnsembleView(
                 .filter(condition -> !FaultTolerance.Reason.isRisk(condition.reason()));
         return new EnsembleView(
                 row,
-                RollLine.of(result, summary, now),
+                RolloutTimeline.of(result, summary, now),
                 ServerRow.of(result),
                 GateView.of(ensemble, summary, options).orElse(null),
                 summary.rejection(ensemble).orElse(""),

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * @param atRisk the number of ensembles that have a finding, ignoring the filter
  * @param matches the number of matching ensembles on all pages
  * @param page the page number, starting at 1
- * @param rolls the active rollouts, at most {@value #MOST_ROLLS}
+ * @param rolls the active rollouts, at most {@value #MAX_ROLLOUTS}
  */
 public record Overview(
         Query query,
@@ -33,7 +33,7 @@ public record Overview(
     static final int ROWS = 100;
 
     /** Further rollouts can be found with the filter. */
-    public static final int MOST_ROLLS = 4;
+    public static final int MAX_ROLLOUTS = 4;
 
     /**
      * The user's filter and page.
@@ -110,7 +110,7 @@ public record Overview(
     /** A one-sentence summary, for the page title and for screen readers. */
     public String headline() {
         long urgent = counts.stream()
-                .filter(count -> count.state().needsPerson())
+                .filter(count -> count.state().needsUserAction())
                 .mapToLong(Count::number)
                 .sum();
         String all = total == 1 ? "1 ensemble" : total + " ensembles";

@@ -48,7 +48,7 @@ public record ServerRow(
         boolean outdated = instance.isPresent()
                 && result.observed()
                         .revisions()
-                        .wanted()
+                        .desired()
                         .map(Revision::id)
                         .filter(target -> !target.equals(status.revision()))
                         .isPresent();

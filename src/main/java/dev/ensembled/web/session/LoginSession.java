@@ -1,6 +1,6 @@
 package dev.ensembled.web.session;
 
-import dev.ensembled.client.Person;
+import dev.ensembled.client.AuthenticatedUser;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -19,7 +19,7 @@ public final class LoginSession {
 
     private final String id;
     private final String formToken;
-    private final Person person;
+    private final AuthenticatedUser person;
     private final Instant createdAt;
     private final Map<EnsembleId, Permission> permissions = new ConcurrentHashMap<>();
     private volatile Instant used;
@@ -33,7 +33,7 @@ public final class LoginSession {
 
     private record Outcome(EnsembleId ensemble, String text, Instant at) {}
 
-    LoginSession(String id, String formToken, Person person, Instant now) {
+    LoginSession(String id, String formToken, AuthenticatedUser person, Instant now) {
         this.id = id;
         this.formToken = formToken;
         this.person = person;
@@ -51,7 +51,7 @@ public final class LoginSession {
         return formToken;
     }
 
-    public Person person() {
+    public AuthenticatedUser person() {
         return person;
     }
 

@@ -1,6 +1,6 @@
 package dev.ensembled.web.session;
 
-import dev.ensembled.client.Person;
+import dev.ensembled.client.AuthenticatedUser;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -33,7 +33,7 @@ public final class Sessions {
     }
 
     /** Begins a session. */
-    public synchronized LoginSession begin(Person person) {
+    public synchronized LoginSession begin(AuthenticatedUser person) {
         Instant now = clock.instant();
         endOld();
         if (sessions.size() >= MAX_SESSIONS) {

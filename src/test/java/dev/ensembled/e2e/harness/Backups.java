@@ -49,7 +49,7 @@ public final class Backups {
      * Deletes all PVCs and pods at once, and runs the command that the status then suggests. Returns the time until all
      * servers serve again.
      */
-    public Duration comeBackAfterTheLossOfAllDisks() {
+    public Duration recoverFromLossOfAllDisks() {
         Instant start = Instant.now();
         List<String> pods = new ArrayList<>(ensemble.pods().uids().keySet());
         List<String> claims = pods.stream().flatMap(this::claims).toList();

@@ -156,7 +156,7 @@ public final class ClusterFaults {
     }
 
     /**
-     * Makes a name resolve to a different address in a pod, until {@link #nameRightly}. Returns once the previous
+     * Makes a name resolve to a different address in a pod, until {@link #restoreName}. Returns once the previous
      * address has expired from the JVM's DNS cache.
      */
     public void misname(PodEvent pod, String name, String address) {
@@ -165,7 +165,7 @@ public final class ClusterFaults {
     }
 
     /** Undoes {@link #misname}. */
-    public void nameRightly(PodEvent pod, String name, String address) {
+    public void restoreName(PodEvent pod, String name, String address) {
         rewriteHosts(pod, hosts -> hosts.replace(address + " " + name + "\n", ""));
     }
 

@@ -180,8 +180,8 @@ public final class DaemonProcess implements AutoCloseable {
     }
 
     /** Attaches a debugger. */
-    public Standstill standstill() {
-        return Standstill.attach(debugger);
+    public DaemonFreeze standstill() {
+        return DaemonFreeze.attach(debugger);
     }
 
     /** Waits until the process exits, and returns its exit code. */

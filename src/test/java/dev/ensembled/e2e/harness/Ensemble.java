@@ -145,13 +145,13 @@ public final class Ensemble implements AutoCloseable {
                 && pods.now().values().stream()
                         .allMatch(pod -> pod.up()
                                 && pod.revision().equals(set.getStatus().getUpdateRevision())
-                                && (tlsOnly || ServerWords.serves(pod.address())));
+                                && (tlsOnly || FourLetterWordSender.serves(pod.address())));
     }
 
     /** Whether each server runs with this setting. */
     public boolean everyServerHas(String key, String value) {
         return pods.now().size() == servers
-                && pods.addresses().values().stream().allMatch(address -> ServerWords.configured(address, key)
+                && pods.addresses().values().stream().allMatch(address -> FourLetterWordSender.configured(address, key)
                         .filter(value::equals)
                         .isPresent());
     }
@@ -164,7 +164,7 @@ public final class Ensemble implements AutoCloseable {
     /** The ZooKeeper version that each server reports, by pod name. */
     public Map<String, String> versions() {
         Map<String, String> versions = new TreeMap<>();
-        pods.addresses().forEach((pod, address) -> ServerWords.version(address)
+        pods.addresses().forEach((pod, address) -> FourLetterWordSender.version(address)
                 .ifPresent(version -> versions.put(pod, version)));
         return versions;
     }
@@ -172,7 +172,7 @@ public final class Ensemble implements AutoCloseable {
     /** The pods whose servers report this state, such as "following - broadcast". */
     public List<String> podsThatAre(String state) {
         return pods.addresses().entrySet().stream()
-                .filter(entry -> ServerWords.peerState(entry.getValue())
+                .filter(entry -> FourLetterWordSender.peerState(entry.getValue())
                         .filter(state::equals)
                         .isPresent())
                 .map(Map.Entry::getKey)

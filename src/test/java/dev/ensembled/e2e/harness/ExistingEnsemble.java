@@ -55,7 +55,7 @@ public final class ExistingEnsemble implements AutoCloseable {
 
     private boolean serves() {
         return pods.now().size() == 3
-                && pods.now().values().stream().allMatch(pod -> pod.up() && ServerWords.serves(pod.address()));
+                && pods.now().values().stream().allMatch(pod -> pod.up() && FourLetterWordSender.serves(pod.address()));
     }
 
     private static String text(String file) {
@@ -125,7 +125,8 @@ public final class ExistingEnsemble implements AutoCloseable {
     public String address(String service) {
         ServiceSpec spec =
                 client.services().inNamespace(namespace).withName(service).get().getSpec();
-        return ServerWords.address(spec.getClusterIP(), spec.getPorts().get(0).getPort());
+        return FourLetterWordSender.address(
+                spec.getClusterIP(), spec.getPorts().get(0).getPort());
     }
 
     /** Runs {@code ensembled adopt}. */

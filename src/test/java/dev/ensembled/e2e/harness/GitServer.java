@@ -48,7 +48,7 @@ public final class GitServer implements AutoCloseable {
     }
 
     /** Stops listening. */
-    public void goAway() {
+    public void goOffline() {
         server.stop(0);
     }
 

@@ -25,7 +25,7 @@ class GitServerTest {
             assertThat(server.packsServed()).isPositive();
             assertThat(heads(url)).contains(first);
             // When the server is stopped, then requests fail
-            server.goAway();
+            server.goOffline();
             String second = repository.remove("a").push("Two");
             assertThatThrownBy(() -> heads(url)).isInstanceOf(IllegalStateException.class);
             // When the server runs again, then it serves the commits pushed in the meantime

@@ -31,7 +31,7 @@ public final class KafkaBroker implements AutoCloseable {
      */
     public KafkaBroker(Path directory, String zooKeeper) {
         this.directory = directory;
-        this.zooKeeper = ServerWords.withPort(zooKeeper);
+        this.zooKeeper = FourLetterWordSender.withPort(zooKeeper);
         libraries = directory.resolve("libraries");
         address = "127.0.0.1:" + freePort();
         Command.of(

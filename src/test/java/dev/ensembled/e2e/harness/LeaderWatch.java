@@ -34,8 +34,8 @@ public final class LeaderWatch implements AutoCloseable {
         while (!closed) {
             String address = addresses.get().get(pod);
             if (address != null) {
-                ServerWords.ask(address, "srvr")
-                        .flatMap(ServerWords::leadingEpoch)
+                FourLetterWordSender.ask(address, "srvr")
+                        .flatMap(FourLetterWordSender::leadingEpoch)
                         .ifPresent(epoch -> addSighting(new LeaderTimeline.Sighting(System.nanoTime(), pod, epoch)));
             }
             if (!Pause.millis(PERIOD_MILLIS)) {

@@ -31,7 +31,7 @@ public final class LongSession implements AutoCloseable {
         config.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, "false");
         config.setProperty(ZKClientConfig.ZOOKEEPER_REQUEST_TIMEOUT, "5000");
         handle = new ZooKeeper(
-                ServerWords.withPort(address),
+                FourLetterWordSender.withPort(address),
                 SESSION_MILLIS,
                 event -> {
                     if (event.getState() == KeeperState.Expired) {

@@ -38,7 +38,7 @@ public record PodEvent(
                 pod.getStatus().getContainerStatuses().stream()
                         .mapToInt(ContainerStatus::getRestartCount)
                         .sum(),
-                ServerWords.address(
+                FourLetterWordSender.address(
                         Optional.ofNullable(pod.getStatus().getPodIP()).orElse(""), clientPort(pod)),
                 Optional.ofNullable(pod.getSpec().getNodeName()).orElse(""),
                 pod.getMetadata().getLabels().getOrDefault("controller-revision-hash", ""));

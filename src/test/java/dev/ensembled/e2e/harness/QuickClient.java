@@ -55,7 +55,7 @@ final class QuickClient implements AutoCloseable {
         config.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, "false");
         try {
             QuickClient client = new QuickClient(new ZooKeeper(
-                    ServerWords.withPort(address),
+                    FourLetterWordSender.withPort(address),
                     SESSION_MILLIS,
                     event -> {
                         if (event.getState() == KeeperState.SyncConnected) {

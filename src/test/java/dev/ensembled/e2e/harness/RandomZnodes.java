@@ -71,7 +71,7 @@ public record RandomZnodes(int megabytes) {
 
     private static CuratorFramework client(String address) throws InterruptedException {
         CuratorFramework client = CuratorFrameworkFactory.builder()
-                .connectString(ServerWords.withPort(address))
+                .connectString(FourLetterWordSender.withPort(address))
                 .ensembleTracker(false)
                 .retryPolicy(new RetryNTimes(5, 1000))
                 .build();

@@ -34,11 +34,11 @@ class TimelinesTest {
 
     @Test
     void leadingEpochIsParsedOnlyFromALeadersResponse() {
-        assertThat(ServerWords.leadingEpoch("Zxid: 0x300000007\nMode: leader\nNode count: 5\n"))
+        assertThat(FourLetterWordSender.leadingEpoch("Zxid: 0x300000007\nMode: leader\nNode count: 5\n"))
                 .contains(3L);
-        assertThat(ServerWords.leadingEpoch("Zxid: 0x300000007\nMode: follower\nNode count: 5\n"))
+        assertThat(FourLetterWordSender.leadingEpoch("Zxid: 0x300000007\nMode: follower\nNode count: 5\n"))
                 .isEmpty();
-        assertThat(ServerWords.leadingEpoch("This ZooKeeper instance is not currently serving requests\n"))
+        assertThat(FourLetterWordSender.leadingEpoch("This ZooKeeper instance is not currently serving requests\n"))
                 .isEmpty();
     }
 

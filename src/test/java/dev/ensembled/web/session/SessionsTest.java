@@ -2,8 +2,8 @@ package dev.ensembled.web.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ensembled.client.AuthenticatedUser;
 import dev.ensembled.client.Ensembles;
-import dev.ensembled.client.Person;
 import dev.ensembled.reconciler.spec.model.EnsembleId;
 import java.time.Clock;
 import java.time.Duration;
@@ -38,7 +38,7 @@ class SessionsTest {
     private int permissionChecks;
 
     /** A user who may do everything, and who counts the permission checks. */
-    private final class FakeUser implements Person {
+    private final class FakeUser implements AuthenticatedUser {
         private final String name;
 
         FakeUser(String name) {

@@ -178,13 +178,13 @@ public final class Acceptance {
     }
 
     private boolean isOwnedByUs(SourceStatus before) {
-        return !commit.origin().isOfAnother(before)
+        return !commit.origin().isFromDifferentSource(before)
                 && !commit.origin().isReleased(before)
                 && !SourceState.Orphaned.name().equals(before.state());
     }
 
     /** Whether another source or installation accepted the ensemble and has not released it as orphaned. */
     private boolean isTaken(SourceStatus before) {
-        return commit.origin().isOfAnother(before) && !SourceState.isReleased(before);
+        return commit.origin().isFromDifferentSource(before) && !SourceState.isReleased(before);
     }
 }

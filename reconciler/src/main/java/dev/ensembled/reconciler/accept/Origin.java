@@ -54,7 +54,7 @@ public record Origin(String source, String installation, String name, Map<String
      * ensemble is still ours if this source accepted it before being pointed at a new repository, or if its source is
      * no longer configured.
      */
-    public boolean isOfAnother(SourceStatus status) {
+    public boolean isFromDifferentSource(SourceStatus status) {
         if (status.origin() == null) {
             return others.containsKey(DEFAULT_NAME);
         }
@@ -69,7 +69,7 @@ public record Origin(String source, String installation, String name, Map<String
     boolean isReleased(SourceStatus status) {
         return status.origin() != null
                 && !isOf(status)
-                && !isOfAnother(status)
+                && !isFromDifferentSource(status)
                 && !recordedName(status).equals(Optional.of(name));
     }
 

@@ -78,7 +78,7 @@ final class RemovedEnsembles {
 
     Optional<Verdict> of(StoredEnsemble stored) {
         return stored.source()
-                .filter(before -> !commit.origin().isOfAnother(before))
+                .filter(before -> !commit.origin().isFromDifferentSource(before))
                 .flatMap(before -> commit.origin().isReleased(before)
                         ? released(stored, before)
                         : Optional.of(verdict(stored, before)));

@@ -61,7 +61,7 @@ public interface EnsembleStore extends SourceStore, SourceChanges {
      * Replaces the status. A store with a single writer need not check the precondition.
      *
      * @param before the status on which the new one is based
-     * @throws ChangedMeanwhileException if the stored status differs from {@code before}, or no longer exists
+     * @throws WriteConflictException if the stored status differs from {@code before}, or no longer exists
      */
     void writeStatus(EnsembleId id, EnsembleStatus before, EnsembleStatus status);
 
@@ -84,7 +84,7 @@ public interface EnsembleStore extends SourceStore, SourceChanges {
      * need not check the precondition.
      *
      * @param before the history on which the new one is based
-     * @throws ChangedMeanwhileException if the stored history differs from {@code before}
+     * @throws WriteConflictException if the stored history differs from {@code before}
      */
     void writeHistory(EnsembleId id, History before, History history);
 }

@@ -103,7 +103,7 @@ final class HistoryRecorder {
         try {
             store.writeHistory(id, changed.stored().orElseThrow(), changed.current());
             return CachedHistory.stored(changed.current());
-        } catch (ChangedMeanwhileException e) {
+        } catch (WriteConflictException e) {
             // A different daemon has written the history. Read it again in the next cycle.
             return CachedHistory.NOTHING;
         } catch (RetryLaterException e) {

@@ -189,7 +189,7 @@ final class Reporter {
         if (!unchanged) {
             try {
                 store.writeStatus(accepted.id(), last, status);
-            } catch (ChangedMeanwhileException e) {
+            } catch (WriteConflictException e) {
                 // A different daemon has written the status. Base the next cycle on its version.
                 written.remove(accepted.id());
                 throw e;

@@ -11,7 +11,7 @@ public interface SourceChanges {
      * Accepts a spec from the Git source, replacing the stored spec and any edits to it. Writes nothing if nothing
      * differs.
      *
-     * @throws SpecRefusedException if the change from the stored spec is not allowed; the stored spec is kept
+     * @throws SpecRejectedException if the change from the stored spec is not allowed; the stored spec is kept
      */
     void accept(ZooKeeperEnsemble resource, SourceStatus source);
 

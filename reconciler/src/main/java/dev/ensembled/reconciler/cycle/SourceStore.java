@@ -20,7 +20,7 @@ public interface SourceStore {
 
     /**
      * Returns a writer for changes that are based on the given ensembles. Each change throws {@link
-     * ChangedMeanwhileException} if its ensemble has since been created, or has a different spec or source. A store
+     * WriteConflictException} if its ensemble has since been created, or has a different spec or source. A store
      * with a single writer need not check this.
      *
      * @param read the result of {@link #list}

@@ -56,7 +56,7 @@ public final class FieldOwner {
      *
      * @param immutableField a field that every object of this kind is created with, and that no request can change
      */
-    public static boolean isCreators(Difference difference, Difference immutableField, JsonNode live) {
+    public static boolean isOwnedByCreator(Difference difference, Difference immutableField, JsonNode live) {
         return entries(live)
                 .filter(entry -> entry.path("operation").asText().equals("Update"))
                 .filter(entry -> entry.path("subresource").asText().isEmpty())

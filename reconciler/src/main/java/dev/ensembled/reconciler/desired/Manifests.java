@@ -202,7 +202,7 @@ public record Manifests(List<HasMetadata> objects) {
                 .withNewSpec()
                 .withMaxUnavailable(new IntOrString(unavailable))
                 .withUnhealthyPodEvictionPolicy(
-                        requiresAnyReady(unavailable, shape.places()) ? "IfHealthyBudget" : "AlwaysAllow")
+                        requiresAnyReady(unavailable, shape.replicas()) ? "IfHealthyBudget" : "AlwaysAllow")
                 .withNewSelector()
                 .withMatchLabels(names.podSelector())
                 .endSelector()
@@ -224,7 +224,7 @@ public record Manifests(List<HasMetadata> objects) {
                 .withMetadata(metadata(names, names.statefulSet(), "server"))
                 .withNewSpec()
                 .withServiceName(names.headlessService())
-                .withReplicas(shape.places())
+                .withReplicas(shape.replicas())
                 .withPodManagementPolicy("Parallel")
                 .withNewUpdateStrategy()
                 .withType("OnDelete")

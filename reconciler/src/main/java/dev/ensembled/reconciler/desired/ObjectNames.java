@@ -201,7 +201,7 @@ public record ObjectNames(EnsembleId id, Optional<AdoptSpec> adopted, SortedMap<
      * @param template what the volume is for: {@code data} or {@code datalog}, whatever the claim template is called
      */
     public record Claim(String template, int member) {
-        public boolean isOfLog() {
+        public boolean isLogVolume() {
             return template.equals(PodVolumes.LOG);
         }
     }

@@ -32,7 +32,7 @@ public final class OptOut {
     private OptOut() {}
 
     /** Whether the annotations include all of {@link #OF_OBJECTS}. */
-    public static boolean isSaidBy(Map<String, String> annotations) {
+    public static boolean isDeclaredIn(Map<String, String> annotations) {
         return annotations != null && annotations.entrySet().containsAll(OF_OBJECTS.entrySet());
     }
 

@@ -6,7 +6,7 @@ import java.util.Objects;
 /**
  * The parts of the objects that depend on the ensemble's progress, and not on the spec alone.
  *
- * @param places the number of replicas
+ * @param replicas the number of replicas
  * @param claims the existing claim templates that still differ from the spec, by name
  * @param credentials a fingerprint of the super user's credentials; empty if they have not been created yet
  * @param log where newly started servers keep their transaction log
@@ -15,7 +15,7 @@ import java.util.Objects;
  * @param tolerated how many unavailable members the committed membership tolerates; the spec may allow fewer
  */
 public record Shape(
-        int places,
+        int replicas,
         Map<String, ClaimTemplate> claims,
         String credentials,
         LogVolume log,
@@ -48,8 +48,8 @@ public record Shape(
     }
 
     /** Creates a shape without TLS or users, in which only the spec limits the number of unavailable members. */
-    public Shape(int places, Map<String, ClaimTemplate> claims, String credentials, LogVolume log) {
-        this(places, claims, credentials, log, ServerTls.NONE, SaslUsers.NONE, Integer.MAX_VALUE);
+    public Shape(int replicas, Map<String, ClaimTemplate> claims, String credentials, LogVolume log) {
+        this(replicas, claims, credentials, log, ServerTls.NONE, SaslUsers.NONE, Integer.MAX_VALUE);
     }
 
     /** Returns the shape with all replicas, the volumes and the TLS that the spec asks for. */
@@ -65,25 +65,25 @@ public record Shape(
     }
 
     /** Returns a copy with a different number of replicas. */
-    public Shape withPlaces(int number) {
+    public Shape withReplicaCount(int number) {
         return new Shape(number, claims, credentials, log, tls, users, tolerated);
     }
 
     /** Returns this shape with the volumes that the spec asks for. */
     public Shape withWantedVolumes(Desired desired) {
-        return new Shape(places, Map.of(), credentials, LogVolume.of(desired), tls, users, tolerated);
+        return new Shape(replicas, Map.of(), credentials, LogVolume.of(desired), tls, users, tolerated);
     }
 
     public Shape with(ServerTls other) {
-        return new Shape(places, claims, credentials, log, other, users, tolerated);
+        return new Shape(replicas, claims, credentials, log, other, users, tolerated);
     }
 
     public Shape with(SaslUsers others) {
-        return new Shape(places, claims, credentials, log, tls, others, tolerated);
+        return new Shape(replicas, claims, credentials, log, tls, others, tolerated);
     }
 
     /** Returns a copy that tolerates the given number of unavailable members. */
     public Shape tolerating(int members) {
-        return new Shape(places, claims, credentials, log, tls, users, members);
+        return new Shape(replicas, claims, credentials, log, tls, users, members);
     }
 }

@@ -16,7 +16,7 @@ public interface DryRun {
      *
      * @throws RetryLaterException if the platform cannot be read
      */
-    Revision wantedRevision(Desired desired);
+    Revision targetRevision(Desired desired);
 
     /**
      * Dry-runs an eviction, to check whether every PDB and admission controller would allow it now.

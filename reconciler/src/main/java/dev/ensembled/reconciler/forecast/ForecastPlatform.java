@@ -42,7 +42,7 @@ final class ForecastPlatform implements Platform, SanityTest {
     public Observed observe(Desired desired, EnsembleStatus status, ReadMode mode) {
         Observed now = observed.withStatus(status);
         int replicas = ReplicaCount.wanted(desired, now.members(), status, now.remains(), now.volumes());
-        WantedRevision revision = WantedRevision.of(desired, now, desiredRevision);
+        TargetRevision revision = TargetRevision.of(desired, now, desiredRevision);
         if (replicas > now.replicas().count()) {
             now = now.withObjects(withStatefulSet(State.OUTDATED, now.objects()));
         } else if (revision.logHasLeft()) {

@@ -51,7 +51,7 @@ record StepEffect(Observed observed, Desired desired, Revision desiredRevision, 
         int replicas = Math.max(step.replicas(), observed.replicas().count());
         Optional<Unreleased> unreleased = observed.revisions().unreleased();
         boolean keepsTemplate = unreleased.isPresent() && !step.releases();
-        Revision target = observed.target().filter(present -> keepsTemplate).orElseGet(() -> WantedRevision.of(
+        Revision target = observed.target().filter(present -> keepsTemplate).orElseGet(() -> TargetRevision.of(
                         desired, observed, desiredRevision)
                 .now());
         List<ObjectState> objects = unreleased
@@ -124,11 +124,11 @@ record StepEffect(Observed observed, Desired desired, Revision desiredRevision, 
 
     /** False for a log volume that the spec no longer asks for. */
     private boolean isKept(Volume volume) {
-        return !volume.isOfLog() || desired.spec().storage().log() != null;
+        return !volume.isLogVolume() || desired.spec().storage().log() != null;
     }
 
     private long bytes(Volume volume) {
-        return desired.spec().storage().bytes(volume.isOfLog());
+        return desired.spec().storage().bytes(volume.isLogVolume());
     }
 
     private void createInstance(List<Member> members, int id, Revision target) {
@@ -215,7 +215,7 @@ record StepEffect(Observed observed, Desired desired, Revision desiredRevision, 
                         .map(volume -> volume.from(Origin.FORMER))
                         .toList());
         return recreated.withRevisions(Revisions.released(Optional.of(
-                WantedRevision.of(desired, recreated, desiredRevision).now())));
+                TargetRevision.of(desired, recreated, desiredRevision).now())));
     }
 
     @Override

@@ -46,7 +46,7 @@ public record Revisions(Optional<Revision> target, Optional<Unreleased> unreleas
     }
 
     /** The revision that the spec asks for; empty while it is not known. */
-    public Optional<Revision> wanted() {
+    public Optional<Revision> desired() {
         return unreleased.map(Unreleased::revision).or(() -> target);
     }
 }

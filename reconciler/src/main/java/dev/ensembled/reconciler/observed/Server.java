@@ -209,7 +209,7 @@ public sealed interface Server {
     }
 
     /** Whether the server accepted the connection, then closed it without answering. */
-    default boolean turnedAway() {
+    default boolean rejectedProbe() {
         return failedWith(Failure.TURNED_AWAY);
     }
 

@@ -70,7 +70,7 @@ public record Volume(
     }
 
     /** Whether the volume holds only the transaction log. */
-    public boolean isOfLog() {
+    public boolean isLogVolume() {
         return !template.equals("data");
     }
 

@@ -69,7 +69,7 @@ public record Plan(List<ObjectState> objects, List<OutdatedMember> restarts) {
 
     /** Returns every outdated member, including members that are being removed, in the same order. */
     public static List<OutdatedMember> outdated(Desired desired, Observed observed) {
-        return observed.revisions().wanted().stream()
+        return observed.revisions().desired().stream()
                 .flatMap(target -> observed.members().stream()
                         .flatMap(member -> outdated(desired, observed, member, target).stream()))
                 .sorted(Comparator.comparing(OutdatedMember::member, BY_COST))
@@ -91,7 +91,7 @@ public record Plan(List<ObjectState> objects, List<OutdatedMember> restarts) {
     }
 
     /** Whether any server of an adopted ensemble was started by its previous owner and has not been restarted since. */
-    public boolean hasServersOfFormerOwner() {
+    public boolean hasServersFromPreviousOwner() {
         return restarts.stream().anyMatch(OutdatedMember::isAdopted);
     }
 

@@ -191,7 +191,7 @@ final class Conditions {
     /** A new push resets the condition's transition time. */
     private Optional<Condition> releasePending(Situation situation) {
         return Release.heldBy(situation).map(gate -> {
-            Revision wanted = situation.observed().revisions().wanted().orElseThrow();
+            Revision wanted = situation.observed().revisions().desired().orElseThrow();
             String since = Release.pendingSince(situation, wanted).orElse(now);
             return new Condition(
                     Release.PENDING,

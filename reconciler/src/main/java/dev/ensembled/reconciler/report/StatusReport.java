@@ -178,7 +178,7 @@ public final class StatusReport {
     private Optional<String> smallestCapacity(boolean logVolumes) {
         Set<Integer> instances = observed.instances();
         return observed.volumes().stream()
-                .filter(volume -> volume.isOfLog() == logVolumes && volume.capacityBytes() > 0)
+                .filter(volume -> volume.isLogVolume() == logVolumes && volume.capacityBytes() > 0)
                 .filter(volume -> instances.contains(volume.member()) && volume.origin() != Origin.DELETED)
                 .map(Volume::capacityBytes)
                 .min(Comparator.naturalOrder())
@@ -216,7 +216,7 @@ public final class StatusReport {
                 .restore()
                 .filter(request -> serves)
                 // Rollbacks and cancellations are marked as handled only by their own steps.
-                .filter(request -> !RollbackRequest.isMeant(request) && !Requests.cancelsRestore(request))
+                .filter(request -> !RollbackRequest.isRollbackRequested(request) && !Requests.cancelsRestore(request))
                 .map(before.memory()::handledRestore)
                 .orElse(before.memory());
         if (!decision.isDone()) {

@@ -73,7 +73,7 @@ final class FakePlatform implements EnsembleStore, Platform, SanityTest {
         }
         this.before = before;
         if (statusIsOfAnotherDaemon) {
-            throw new ChangedMeanwhileException("the status was changed", null);
+            throw new WriteConflictException("the status was changed", null);
         }
         log.add("write status");
         status = written;
@@ -98,7 +98,7 @@ final class FakePlatform implements EnsembleStore, Platform, SanityTest {
             throw new RetryLaterException("the store is away", new IOException("timeout"));
         }
         if (historyIsOfAnotherDaemon) {
-            throw new ChangedMeanwhileException("the history was changed", null);
+            throw new WriteConflictException("the history was changed", null);
         }
         historyWrites++;
         history = written;

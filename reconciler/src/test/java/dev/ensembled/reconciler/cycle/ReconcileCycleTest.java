@@ -293,7 +293,7 @@ class ReconcileCycleTest {
         world.cached = Scene.of(3).wanting("new").member(2).zxid(0x2000).scene();
         world.status = ours;
         world.statusIsOfAnotherDaemon = true;
-        assertThatExceptionOfType(ChangedMeanwhileException.class).isThrownBy(this::run);
+        assertThatExceptionOfType(WriteConflictException.class).isThrownBy(this::run);
         assertThat(world.log).as("no restart").containsExactly("look CACHED", "look FRESH");
         world.statusIsOfAnotherDaemon = false;
         run();

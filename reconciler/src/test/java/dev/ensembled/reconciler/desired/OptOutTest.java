@@ -55,9 +55,9 @@ class OptOutTest {
 
     @Test
     void partialOptOutIsNotEnough() {
-        assertThat(OptOut.isSaidBy(OptOut.OF_OBJECTS)).isTrue();
-        assertThat(OptOut.isSaidBy(OptOut.OF_RESOURCES)).isFalse();
-        assertThat(OptOut.isSaidBy(Map.of())).isFalse();
-        assertThat(OptOut.isSaidBy(null)).isFalse();
+        assertThat(OptOut.isDeclaredIn(OptOut.OF_OBJECTS)).isTrue();
+        assertThat(OptOut.isDeclaredIn(OptOut.OF_RESOURCES)).isFalse();
+        assertThat(OptOut.isDeclaredIn(Map.of())).isFalse();
+        assertThat(OptOut.isDeclaredIn(null)).isFalse();
     }
 }

@@ -24,11 +24,12 @@ final class BackupMessages {
                         "Servers end before a restore", restoring(Scene.of(3).ledByNobody())),
                 ClosedGate.of(
                         "The volumes are being filled",
-                        restoring(Scene.of(3).unborn())
+                        restoring(Scene.of(3).notBootstrapped())
                                 .filling(State.RUNNING, "the backup is being put on the volumes")),
                 ClosedGate.of(
                         "There is no such backup",
-                        restoring(Scene.of(3).unborn()).filling(State.FAILED, "streaming/kafka has no backup")));
+                        restoring(Scene.of(3).notBootstrapped())
+                                .filling(State.FAILED, "streaming/kafka has no backup")));
     }
 
     private static Scene upgrading(String running, Failed failed) {

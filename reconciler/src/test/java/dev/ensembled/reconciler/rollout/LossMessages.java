@@ -107,7 +107,7 @@ final class LossMessages {
 
     private static Scene bootstrapMember(Disk disk, String message) {
         return Scene.of(1)
-                .unborn()
+                .notBootstrapped()
                 .memory(Memory.NOTHING.bootstrapping(1, 0))
                 .member(1)
                 .refusing(disk)

@@ -54,13 +54,13 @@ final class UnavailableMessages {
                         second().unknown().notReady().readySince(TOO_LONG_AGO).scene()),
                 ClosedGate.of(
                         "A server closes connections without an answer",
-                        second().turnedAway()
+                        second().rejectedProbe()
                                 .notReady()
                                 .readySince(TOO_LONG_AGO)
                                 .scene()),
                 ClosedGate.of(
                         "The same, with a limit for all clients",
-                        second().turnedAway()
+                        second().rejectedProbe()
                                 .notReady()
                                 .readySince(TOO_LONG_AGO)
                                 .scene()
@@ -239,10 +239,10 @@ final class UnavailableMessages {
                         second().terminating().unknown().scene()),
                 ClosedGate.of(
                         "A server does not answer for a moment while another one terminates",
-                        second().turnedAway().member(1).terminating().scene()),
+                        second().rejectedProbe().member(1).terminating().scene()),
                 ClosedGate.of(
                         "A server closes a connection for the first time",
-                        second().turnedAway().scene()),
+                        second().rejectedProbe().scene()),
                 ClosedGate.of(
                         "A server ends on a full volume",
                         second().crashed()
@@ -263,7 +263,7 @@ final class UnavailableMessages {
                 ClosedGate.of("Two of three servers have a log of zeros", CausesTest.zerosOnAMajority()),
                 ClosedGate.of(
                         "A server has a higher epoch than the leader",
-                        second().turnedAway()
+                        second().rejectedProbe()
                                 .startedAt(JUST_NOW)
                                 .logging(CausesTest.EPOCH)
                                 .scene()));
@@ -284,7 +284,7 @@ final class UnavailableMessages {
         return List.of(ClosedGate.of(
                 "A bootstrap member ends repeatedly",
                 Scene.of(3)
-                        .unborn()
+                        .notBootstrapped()
                         .memory(Memory.NOTHING.bootstrapping(3, 0))
                         .member(1)
                         .crashed(Problem.BACK_OFF, "CrashLoopBackOff")

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests chroots, the Service, and zoo.cfg keys that were copied from an application's manual. */
 class ClientFieldsTest {
-    private static final Policy EXTERNAL = Policy.DEFAULT.withoutLimitsOfPods();
+    private static final Policy EXTERNAL = Policy.DEFAULT.withoutPodLimits();
 
     private static EnsembleSpec spec(String lines) {
         ParsedCommit read = Specs.read(Specs.with(lines), EXTERNAL);

@@ -139,7 +139,7 @@ public final class Release {
         return situation
                 .observed()
                 .revisions()
-                .wanted()
+                .desired()
                 .filter(wanted -> !situation.isTested(wanted.id()))
                 .map(wanted -> new Release(situation, wanted))
                 .filter(release -> release.runs(member) && release.isQuarantined())
@@ -150,10 +150,10 @@ public final class Release {
      * Returns the pause, window or approval gate that blocks the restart of all these members; empty if any of them may
      * restart.
      */
-    static Optional<Decision> heldByPeople(Situation situation, List<Member> members) {
+    static Optional<Decision> heldByUserGates(Situation situation, List<Member> members) {
         List<Optional<Decision>> gates = members.stream()
                 .sorted(Plan.BY_COST)
-                .map(member -> GateCheck.firstClosed(DisruptionGates.ofPeople(member), situation))
+                .map(member -> GateCheck.firstClosed(DisruptionGates.userControlled(member), situation))
                 .toList();
         return gates.isEmpty() || gates.contains(Optional.empty()) ? Optional.empty() : gates.get(0);
     }
@@ -197,7 +197,7 @@ public final class Release {
         if (!isStoppedByRollback()) {
             return Optional.empty();
         }
-        return heldByPeople(situation, others())
+        return heldByUserGates(situation, others())
                 .or(() -> Optional.of(new Decision.Wait(Gate.RESTORE, "a rollback is in progress", Optional.empty())));
     }
 
@@ -208,7 +208,7 @@ public final class Release {
         }
         return Stop.holdsRelease(situation)
                 ? awaitStart()
-                : heldByPeople(situation, others()).or(this::awaitBackup);
+                : heldByUserGates(situation, others()).or(this::awaitBackup);
     }
 
     private static Optional<Decision> awaitStart() {
@@ -334,7 +334,7 @@ public final class Release {
     /** Returns the memory with the digest of the template that waits for its release, if any. */
     public static Memory remember(Situation situation, Memory before) {
         return before.withPendingTemplate(heldBy(situation)
-                .flatMap(gate -> situation.observed().revisions().wanted())
+                .flatMap(gate -> situation.observed().revisions().desired())
                 .map(Release::digest)
                 .orElse(null));
     }

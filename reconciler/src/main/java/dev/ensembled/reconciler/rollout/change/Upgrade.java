@@ -45,7 +45,7 @@ public final class Upgrade {
                 "true".equals(situation.desired().spec().config().get("admin.enableServer"));
         boolean taken = wanted.equals(situation.observed().status().memory().snapshotFor());
         // A snapshot needs the super user, which the servers of a previous owner do not know.
-        if (!hasAdminServer || taken || situation.plan().hasServersOfFormerOwner()) {
+        if (!hasAdminServer || taken || situation.plan().hasServersFromPreviousOwner()) {
             return Optional.empty();
         }
         return situation.plan().restarts().stream()

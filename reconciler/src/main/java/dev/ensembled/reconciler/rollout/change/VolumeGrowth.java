@@ -103,7 +103,7 @@ final class VolumeGrowth {
         if (growing.isEmpty()) {
             return recreate(situation, "no volume is growing")
                     .map(step -> movesLog(situation)
-                            ? Release.heldByPeople(situation, situation.counted())
+                            ? Release.heldByUserGates(situation, situation.counted())
                                     .orElse(step)
                             : step);
         }
@@ -117,7 +117,7 @@ final class VolumeGrowth {
      * templates, so it counts as a release.
      */
     private static boolean movesLog(Situation situation) {
-        boolean hasLog = situation.observed().volumes().stream().anyMatch(Volume::isOfLog);
+        boolean hasLog = situation.observed().volumes().stream().anyMatch(Volume::isLogVolume);
         return situation.desired().spec().storage().log() == null
                 ? situation
                         .observed()
@@ -169,13 +169,13 @@ final class VolumeGrowth {
     private static Stream<Volume> kept(Situation situation) {
         boolean hasLog = situation.desired().spec().storage().log() != null;
         return situation.observed().volumes().stream()
-                .filter(volume -> hasLog || !volume.isOfLog())
+                .filter(volume -> hasLog || !volume.isLogVolume())
                 .filter(volume -> volume.origin() != Origin.DELETED)
                 .filter(volume ->
                         !VolumeReplacement.isReplaced(situation.desired().spec().storage(), volume));
     }
 
     private static long wanted(Situation situation, Volume volume) {
-        return situation.desired().spec().storage().bytes(volume.isOfLog());
+        return situation.desired().spec().storage().bytes(volume.isLogVolume());
     }
 }

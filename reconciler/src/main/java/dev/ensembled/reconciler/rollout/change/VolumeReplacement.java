@@ -31,17 +31,17 @@ final class VolumeReplacement {
 
     /** Whether a volume will be replaced, now or once the StatefulSet has the new claim templates. */
     static boolean isReplaced(StorageSpec wanted, Volume volume) {
-        boolean isLeft = volume.isOfLog() && wanted.log() == null;
+        boolean isLeft = volume.isLogVolume() && wanted.log() == null;
         return wanted.replacement() == Replacement.Rolling
                 && !isLeft
                 && (volume.origin() == Origin.DELETED || cannotBecome(wanted, volume));
     }
 
     private static boolean cannotBecome(StorageSpec wanted, Volume volume) {
-        String storageClass = wanted.storageClassName(volume.isOfLog());
+        String storageClass = wanted.storageClassName(volume.isLogVolume());
         boolean other = storageClass != null && !storageClass.equals(volume.storageClass());
         // After a failed expansion a PVC requests more than it has, and a provisioner may give more than was requested.
-        return other || Math.min(volume.requestedBytes(), volume.capacityBytes()) > wanted.bytes(volume.isOfLog());
+        return other || Math.min(volume.requestedBytes(), volume.capacityBytes()) > wanted.bytes(volume.isLogVolume());
     }
 
     /**
@@ -75,7 +75,7 @@ final class VolumeReplacement {
         return situation.observed().volumes().stream()
                 .filter(volume -> volume.origin() == Origin.DELETED)
                 // The daemon itself deletes the PVCs of members that leave.
-                .filter(volume -> situation.isWanted(volume.member())
+                .filter(volume -> situation.isDesiredMember(volume.member())
                         && situation.observed().instances().contains(volume.member()))
                 .filter(volume -> situation.desired().spec().storage().replacement() != Replacement.Rolling)
                 .findFirst()

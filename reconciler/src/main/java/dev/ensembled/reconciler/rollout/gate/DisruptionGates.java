@@ -42,7 +42,7 @@ public final class DisruptionGates {
     public static List<GateCheck> of(Member candidate) {
         DisruptionGates gates = new DisruptionGates(candidate);
         return Stream.concat(
-                        ofPeople(candidate).stream(),
+                        userControlled(candidate).stream(),
                         Stream.of(
                                 new GateCheck(Gate.SOAK, situation -> soaked(situation, candidate)),
                                 new GateCheck(Gate.USERS, DisruptionGates::usersAreAccepted),
@@ -55,7 +55,7 @@ public final class DisruptionGates {
     }
 
     /** The gates that users control: the pause, the maintenance window and the approval. */
-    public static List<GateCheck> ofPeople(Member candidate) {
+    public static List<GateCheck> userControlled(Member candidate) {
         return List.of(
                 new GateCheck(Gate.PAUSED, DisruptionGates::notPaused),
                 new GateCheck(Gate.WINDOW, DisruptionGates::windowIsOpen),
@@ -95,7 +95,7 @@ public final class DisruptionGates {
     public static Optional<Closed> windowIsOpen(Situation situation) {
         Desired desired = situation.desired();
         boolean asked = desired.requests()
-                .goesAheadNow(
+                .hasPendingReconcileNow(
                         desired.generation(),
                         situation.observed().status().memory().handledRequest());
         return asked
@@ -146,7 +146,7 @@ public final class DisruptionGates {
         }
         Set<Integer> all = new TreeSet<>(quorum.voters());
         all.remove(candidate.id());
-        if (situation.plan().hasServersOfFormerOwner() && !quorum.isFormedBy(all)) {
+        if (situation.plan().hasServersFromPreviousOwner() && !quorum.isFormedBy(all)) {
             return interruptionIsApproved(situation);
         }
         if (quorum.voters().size() > 2 && !quorum.isFormedBy(all)) {

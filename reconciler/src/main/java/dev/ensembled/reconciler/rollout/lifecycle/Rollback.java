@@ -70,7 +70,7 @@ public final class Rollback {
                 .desired()
                 .requests()
                 .restore()
-                .filter(value -> RollbackRequest.isMeant(value) && !value.equals(handled))
+                .filter(value -> RollbackRequest.isRollbackRequested(value) && !value.equals(handled))
                 .map(value -> answer(situation, value));
     }
 

@@ -50,7 +50,7 @@ public final class Stop {
 
     private Stop() {}
 
-    private static boolean isWanted(Situation situation) {
+    private static boolean isRequested(Situation situation) {
         return situation.desired().spec().stopped();
     }
 
@@ -66,12 +66,12 @@ public final class Stop {
      * @param prepareObjects updates the objects while no server runs
      */
     public static Decision whileStopped(Situation situation, Rejection.Rule prepareObjects) {
-        return isWanted(situation) ? keepStopped(situation, prepareObjects) : start(situation);
+        return isRequested(situation) ? keepStopped(situation, prepareObjects) : start(situation);
     }
 
     /** Returns the step that stops a running ensemble, or the gate that holds it; empty if other steps have to come first. */
     public static Optional<Decision> requested(Situation situation) {
-        if (!isWanted(situation)) {
+        if (!isRequested(situation)) {
             return Optional.empty();
         }
         Observed observed = situation.observed();
@@ -103,7 +103,7 @@ public final class Stop {
 
     /** Returns the gate that holds a requested stop, regardless of any repair in progress. */
     public static Optional<Decision> heldBy(Situation situation) {
-        return isWanted(situation) && situation.mode() != Mode.STOPPED
+        return isRequested(situation) && situation.mode() != Mode.STOPPED
                 ? unfinished(situation)
                         .<Decision>map(what ->
                                 new Decision.Wait(Gate.STOP, "the stop waits for the end of " + what, Optional.empty()))
@@ -116,7 +116,7 @@ public final class Stop {
      * need it to finish.
      */
     public static boolean holdsRelease(Situation situation) {
-        return isWanted(situation) && !isRolling(situation);
+        return isRequested(situation) && !isRolling(situation);
     }
 
     /** The membership that the servers are expected to have on their volumes. */
@@ -134,7 +134,7 @@ public final class Stop {
                 .map(Server.Serving::version)
                 .distinct()
                 .toList();
-        if (!isWanted(situation)
+        if (!isRequested(situation)
                 || versions.size() != 1
                 || !situation.counted().stream().allMatch(Member::serves)) {
             return Optional.empty();
@@ -149,7 +149,7 @@ public final class Stop {
      * stays stopped.
      */
     public static Optional<Decision> starting(Situation situation) {
-        return situation.mode() == Mode.STOPPED && !isWanted(situation) ? Optional.of(START) : Optional.empty();
+        return situation.mode() == Mode.STOPPED && !isRequested(situation) ? Optional.of(START) : Optional.empty();
     }
 
     private static Optional<String> unfinished(Situation situation) {

@@ -73,7 +73,8 @@ public final class Reconfiguration {
         Optional<Membership> committed = situation.membership();
         boolean restartsFollow =
                 situation.isReleased() && Rejection.stalling(situation).isEmpty();
-        boolean waits = situation.plan().hasServersOfFormerOwner() || (restartsFollow && restartsComeFirst(situation));
+        boolean waits =
+                situation.plan().hasServersFromPreviousOwner() || (restartsFollow && restartsComeFirst(situation));
         if (leader.isEmpty() || committed.isEmpty() || waits) {
             return Optional.empty();
         }
@@ -94,7 +95,7 @@ public final class Reconfiguration {
      */
     private static boolean restartsComeFirst(Situation situation) {
         Plan plan = situation.plan();
-        return plan.hasServersOfFormerOwner()
+        return plan.hasServersFromPreviousOwner()
                 || (plan.leaderHasOtherCredentials()
                         && plan.restarts().stream()
                                 .allMatch(outdated -> DisruptionGates.hasQuorumWithout(situation, outdated.member()))
@@ -219,7 +220,7 @@ public final class Reconfiguration {
     private boolean waitsForItsRestart(int id) {
         return restartAfterHandOff(id)
                 .filter(member -> situation.isReleased())
-                .filter(member -> GateCheck.firstClosed(DisruptionGates.ofPeople(member), situation)
+                .filter(member -> GateCheck.firstClosed(DisruptionGates.userControlled(member), situation)
                         .isEmpty())
                 .isPresent();
     }

@@ -45,7 +45,7 @@ public final class StartPermits {
      */
     private static Optional<Decision> restoredMember(Situation situation) {
         List<Member> wanted = situation.observed().members().stream()
-                .filter(member -> situation.isWanted(member.id()))
+                .filter(member -> situation.isDesiredMember(member.id()))
                 .toList();
         boolean allReported = wanted.stream().allMatch(member -> member.instance()
                 .filter(instance -> instance.disk() != Disk.FINE || isRestored(instance))
@@ -117,7 +117,7 @@ public final class StartPermits {
             return Optional.empty();
         }
         return situation.observed().members().stream()
-                .filter(member -> situation.isWanted(member.id()))
+                .filter(member -> situation.isDesiredMember(member.id()))
                 .filter(member -> !committed.get().has(member.id()))
                 .flatMap(member -> permit(situation, member, StartPermit.JOIN, committed.get()).stream())
                 .findFirst();

@@ -53,7 +53,7 @@ record SyncedFollowers(Situation situation, int leader) {
      * the other members have changed.
      */
     private boolean mayBeLearner(Member member) {
-        return member.serves() || (member.server().isNotServing() && situation.isWanted(member.id()));
+        return member.serves() || (member.server().isNotServing() && situation.isDesiredMember(member.id()));
     }
 
     /** The server that takes a backup is also a learner, although it is not a member. */

@@ -98,7 +98,7 @@ final class DataLoss {
         if (member.serves() || member.isUnknown()) {
             return false;
         }
-        return member.lostItsData() || (!situation.isWanted(member.id()) && willNotServe(situation, member));
+        return member.lostItsData() || (!situation.isDesiredMember(member.id()) && willNotServe(situation, member));
     }
 
     /**

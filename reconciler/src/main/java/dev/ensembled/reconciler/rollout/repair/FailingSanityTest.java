@@ -160,12 +160,12 @@ public final class FailingSanityTest {
         if (wanted.equals(lastTested) || situation.counted().stream().noneMatch(member -> isAt(wanted, member))) {
             return Stream.concat(failing.stream(), suspects.stream());
         }
-        boolean leaderIsAtWantedRevision = situation
+        boolean leaderIsAtTargetRevision = situation
                 .observed()
                 .leader()
                 .filter(leader -> isAt(wanted, leader))
                 .isPresent();
-        return leaderIsAtWantedRevision && !wasTestedByQuorum(situation, wanted, lastTested)
+        return leaderIsAtTargetRevision && !wasTestedByQuorum(situation, wanted, lastTested)
                 ? Stream.empty()
                 : failing.stream();
     }

@@ -57,7 +57,7 @@ record LostVolumes(Situation situation, Member member, Instance instance) {
     /** Returns the rebuild of the next member; empty if none is due. */
     static Optional<Decision> next(Situation situation) {
         return situation.observed().members().stream()
-                .filter(member -> situation.isWanted(member.id()))
+                .filter(member -> situation.isDesiredMember(member.id()))
                 .flatMap(member -> of(situation, member).flatMap(LostVolumes::rebuild).stream())
                 .findFirst();
     }

@@ -126,15 +126,15 @@ final class ReplacementGates {
      */
     private Optional<Closed> nextRevisionIsTrusted(Situation situation) {
         if (!Evidence.hangs(member)) {
-            return wantedRevisionIsTrusted(situation);
+            return targetRevisionIsTrusted(situation);
         }
         if (Release.isFailingCanary(situation, member)) {
             return Closed.because("it runs a new revision on which no member works, and which may be the cause;"
                     + " a revert or a fix replaces it");
         }
-        return instance.revision().equals(wantedRevision(situation))
+        return instance.revision().equals(targetRevision(situation))
                 ? Optional.empty()
-                : wantedRevisionIsTrusted(situation);
+                : targetRevisionIsTrusted(situation);
     }
 
     /**
@@ -149,12 +149,12 @@ final class ReplacementGates {
      *     more of them would not help.
      * </ul>
      */
-    private Optional<Closed> wantedRevisionIsTrusted(Situation situation) {
+    private Optional<Closed> targetRevisionIsTrusted(Situation situation) {
         if (neverStarted()) {
             return Optional.empty();
         }
-        List<Member> others = atWantedRevision(situation);
-        if (wantedRevision(situation).equals(lastTested(situation))) {
+        List<Member> others = atTargetRevision(situation);
+        if (targetRevision(situation).equals(lastTested(situation))) {
             return others.stream()
                     .filter(ReplacementGates::cannotStart)
                     .findFirst()
@@ -196,8 +196,8 @@ final class ReplacementGates {
     /**
      * Returns the other members that run the desired revision or will: a missing or terminating pod is recreated on it.
      */
-    private List<Member> atWantedRevision(Situation situation) {
-        String wanted = wantedRevision(situation);
+    private List<Member> atTargetRevision(Situation situation) {
+        String wanted = targetRevision(situation);
         return situation.counted().stream()
                 .filter(other -> other.id() != member.id())
                 // A member without data does not start at any revision.
@@ -208,7 +208,7 @@ final class ReplacementGates {
                 .toList();
     }
 
-    private static String wantedRevision(Situation situation) {
+    private static String targetRevision(Situation situation) {
         return situation.observed().target().orElseThrow().id();
     }
 

@@ -102,7 +102,7 @@ final class UnavailableMember {
     }
 
     private Optional<LostVolumes> lostVolumes() {
-        return LostVolumes.of(situation, member).filter(lost -> situation.isWanted(member.id()));
+        return LostVolumes.of(situation, member).filter(lost -> situation.isDesiredMember(member.id()));
     }
 
     private String notReplaced() {
@@ -247,7 +247,7 @@ final class UnavailableMember {
     }
 
     private boolean keepsClosingConnections() {
-        return member.server().turnedAway() && diagnosis().isEmpty() && isUnreadableForLong();
+        return member.server().rejectedProbe() && diagnosis().isEmpty() && isUnreadableForLong();
     }
 
     private boolean isUnreadableForLong() {

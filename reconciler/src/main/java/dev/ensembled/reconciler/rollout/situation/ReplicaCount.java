@@ -44,13 +44,13 @@ public final class ReplicaCount {
         }
         int next = desired.members().stream()
                 .mapToInt(MemberSlot::id)
-                .filter(id -> !committed.get().has(id) && !hasServersOfFormerOwner(desired, members))
+                .filter(id -> !committed.get().has(id) && !hasServersFromPreviousOwner(desired, members))
                 .min()
                 .orElse(desired.firstId());
         return desired.replicasUpTo(Math.max(committed.get().highest(), next));
     }
 
-    private static boolean hasServersOfFormerOwner(Desired desired, List<Member> members) {
+    private static boolean hasServersFromPreviousOwner(Desired desired, List<Member> members) {
         return desired.spec().adopt() != null
                 && members.stream()
                         .flatMap(member -> member.instance().stream())

@@ -209,7 +209,7 @@ public record Situation(
         return membership().map(Quorum::of);
     }
 
-    public boolean isWanted(int member) {
+    public boolean isDesiredMember(int member) {
         return desired.wants(member);
     }
 

@@ -63,7 +63,7 @@ public final class Versions {
         return revisions
                 .target()
                 .map(target -> target.aspects().get(aspect))
-                .equals(revisions.wanted().map(wanted -> wanted.aspects().get(aspect)));
+                .equals(revisions.desired().map(wanted -> wanted.aspects().get(aspect)));
     }
 
     /** The registry does not matter, and admission may have replaced the tag by a digest when the pod was created. */

@@ -380,7 +380,7 @@ public record EnsembleStatus(
         }
 
         /** The source of the running restore, or else the target of the rollback that is being prepared. */
-        public Optional<RestoreSource> wantedData() {
+        public Optional<RestoreSource> desiredDataSource() {
             return restoreSource().or(() -> rollingBack().map(RollbackStatus::to));
         }
 

@@ -141,7 +141,7 @@ public record Requests(
      *     has no effect on a later push
      * @param handled the last handled token; null if there is none
      */
-    public boolean goesAheadNow(long generation, String handled) {
+    public boolean hasPendingReconcileNow(long generation, String handled) {
         return reconcileNow
                 .filter(token -> !token.equals(handled))
                 .filter(token -> !token.matches("\\d+:.*") || token.startsWith(generation + ":"))

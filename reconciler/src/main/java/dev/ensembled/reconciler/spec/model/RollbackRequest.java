@@ -18,14 +18,14 @@ public record RollbackRequest(Instant backup, String servers, Instant made) {
     private static final String PREFIX = "roll-back,";
 
     /** Whether a value asks for a rollback, well-formed or not. */
-    public static boolean isMeant(String value) {
+    public static boolean isRollbackRequested(String value) {
         return value.startsWith(PREFIX);
     }
 
     /** Parses the format that {@link #value} writes; empty if the value is malformed. */
     public static Optional<RollbackRequest> of(String value) {
         String[] parts = value.split(",", -1);
-        if (!isMeant(value) || parts.length != 4 || !parts[2].matches("[^/]+/[0-9a-f]{1,16}")) {
+        if (!isRollbackRequested(value) || parts.length != 4 || !parts[2].matches("[^/]+/[0-9a-f]{1,16}")) {
             return Optional.empty();
         }
         try {

@@ -90,7 +90,7 @@ public class ZooKeeperEnsemble implements HasMetadata, Namespaced {
      * because every CRD version serves it. They therefore start under an older CRD, but that CRD prunes the status
      * fields that it lacks, so the CRD must be upgraded first (docs/upgrade.md).
      */
-    public static final String FORMER_VERSION = "v1alpha1";
+    public static final String PREVIOUS_VERSION = "v1alpha1";
 
     /** The {@code apiVersion} to write in files. */
     public static final String API_VERSION = GROUP + "/" + VERSION;

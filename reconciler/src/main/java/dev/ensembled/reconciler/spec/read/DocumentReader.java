@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 /** Reads one YAML document: decides whether it is an ensemble, validates it, and binds it to the resource. */
 final class DocumentReader {
     private static final List<String> API_VERSIONS =
-            List.of(ZooKeeperEnsemble.API_VERSION, ZooKeeperEnsemble.GROUP + "/" + ZooKeeperEnsemble.FORMER_VERSION);
+            List.of(ZooKeeperEnsemble.API_VERSION, ZooKeeperEnsemble.GROUP + "/" + ZooKeeperEnsemble.PREVIOUS_VERSION);
     private static final int MAX_PATH_LENGTH = 600;
     private static final Set<String> FIELDS = Set.of("apiVersion", "kind", "metadata", "spec");
 
@@ -151,7 +151,7 @@ final class DocumentReader {
 
     private Result readEnsemble(Mapping original, Findings findings, int violationsBefore) {
         int notes = findings.notes().size();
-        Mapping root = FormerNames.replaced(original, findings);
+        Mapping root = DeprecatedFieldNames.replaced(original, findings);
         expect(root, "apiVersion", API_VERSIONS, findings);
         expect(root, "kind", List.of(ZooKeeperEnsemble.KIND), findings);
         root.fields().forEach((key, field) -> {
@@ -212,7 +212,7 @@ final class DocumentReader {
             findings.violation(root.location(), "spec", "must be set, with at least version and voters");
             return;
         }
-        new SchemaCheck(findings, OtherPlaces::of).check(spec.get(), schema, "spec");
+        new SchemaCheck(findings, FieldSuggestions::of).check(spec.get(), schema, "spec");
         if (spec.get() instanceof Mapping mapping) {
             rules.forEach(rule -> rule.check(mapping, findings));
             root.scalar("metadata", "name").ifPresent(name -> new OwnPodsRule(name.text()).check(mapping, findings));

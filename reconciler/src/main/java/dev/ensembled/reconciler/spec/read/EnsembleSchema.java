@@ -31,14 +31,14 @@ public final class EnsembleSchema {
      */
     public static CustomResourceDefinition definition() {
         JsonNode tree = tree();
-        FormerNames.addTo((ObjectNode) tree.at("/spec/versions/0/schema/openAPIV3Schema"));
+        DeprecatedFieldNames.addTo((ObjectNode) tree.at("/spec/versions/0/schema/openAPIV3Schema"));
         CustomResourceDefinition definition = YAML.convertValue(tree, CustomResourceDefinition.class);
         CustomResourceDefinitionVersion version =
                 definition.getSpec().getVersions().get(0);
         orderColumns(version);
         omitDefaultPriorities(version);
         CustomResourceDefinitionVersion previous = new CustomResourceDefinitionVersionBuilder(version)
-                .withName(ZooKeeperEnsemble.FORMER_VERSION)
+                .withName(ZooKeeperEnsemble.PREVIOUS_VERSION)
                 .withStorage(false)
                 .build();
         definition.getSpec().setVersions(List.of(version, previous));

@@ -115,7 +115,7 @@ public record Policy(
      * Returns a copy that keeps the namespace restrictions but lifts all others. Used only to distinguish policy
      * violations from other validation errors.
      */
-    public Policy withoutLimitsOfPods() {
+    public Policy withoutPodLimits() {
         return new Policy(
                 namespaces,
                 ownNamespace,

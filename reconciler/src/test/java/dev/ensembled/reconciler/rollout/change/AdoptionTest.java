@@ -44,7 +44,7 @@ class AdoptionTest {
 
     @Test
     void noEnsembleIsCreatedFromTheLayoutOfAnotherOne() {
-        assertThat(decide(adopting(Scene.of(3).unborn())))
+        assertThat(decide(adopting(Scene.of(3).notBootstrapped())))
                 .asInstanceOf(type(Refused.class))
                 .extracting(Refused::reason)
                 .asString()

@@ -165,7 +165,7 @@ class ReleaseTest {
     private static Optional<String> pendingSince(Scene scene) {
         return Release.pendingSince(
                 Situation.of(scene.desired(), scene.observed(), Scene.NOW),
-                scene.observed().revisions().wanted().orElseThrow());
+                scene.observed().revisions().desired().orElseThrow());
     }
 
     @Test

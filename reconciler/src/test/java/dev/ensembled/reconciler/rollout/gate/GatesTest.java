@@ -154,7 +154,7 @@ class GatesTest {
                 Arguments.of(
                         Gate.UNKNOWN_MEMBER,
                         roll().member(2)
-                                .turnedAway()
+                                .rejectedProbe()
                                 .notReady()
                                 .readySince(tooLongAgo)
                                 .scene(),

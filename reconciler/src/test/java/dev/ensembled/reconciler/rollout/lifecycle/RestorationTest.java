@@ -41,7 +41,7 @@ class RestorationTest {
 
     /** Nothing exists yet, except what is described. */
     private static Scene isNew() {
-        return Scene.of(3).unborn().spec(spec -> spec.restore(PRODUCTION));
+        return Scene.of(3).notBootstrapped().spec(spec -> spec.restore(PRODUCTION));
     }
 
     private static Volume volume(int member) {
@@ -79,7 +79,7 @@ class RestorationTest {
     @Test
     void eachVolumeGetsTheBackupAlsoThoseOfServersThatAreNoMembers() {
         Scene scene = Scene.of(3, 1)
-                .unborn()
+                .notBootstrapped()
                 .spec(spec -> spec.restore(PRODUCTION))
                 .memory(Memory.NOTHING.restoring(PRODUCTION))
                 .volume(volume(7));

@@ -86,7 +86,7 @@ public class CausesTest {
     void causeStaysReportedWhileAnotherMemberMissesOneAnswer() {
         Scene scene = Scene.of(3).ledByNobody().member(2).logging(TOO_LARGE).scene();
 
-        scene.member(1).turnedAway().inDoubtUntil(JUST_NOW);
+        scene.member(1).rejectedProbe().inDoubtUntil(JUST_NOW);
         assertThat(next(scene).closedGate()).contains(Gate.MEMBER_MAX_BUFFER);
 
         scene.member(1).inDoubtUntil(Scene.NOW.minusSeconds(5));

@@ -34,13 +34,13 @@ class DataLossTest {
 
     @Test
     void bootstrapIsRecordedBeforeAnyObjectExists() {
-        assertThat(stepOf(Scene.of(3, 1).unborn())).isEqualTo(new StatusStep.Bootstrap(3, 1));
+        assertThat(stepOf(Scene.of(3, 1).notBootstrapped())).isEqualTo(new StatusStep.Bootstrap(3, 1));
     }
 
     @Test
     void bootstrapMemberGetsAPermitWithTheBootstrapMembership() {
         Scene scene = Scene.of(3)
-                .unborn()
+                .notBootstrapped()
                 .memory(FOUNDED_BY_THREE)
                 .member(2)
                 .starting()
@@ -59,7 +59,7 @@ class DataLossTest {
     @Test
     void changedVoterCountWaitsUntilTheBootstrapMembersServe() {
         Scene scene = Scene.of(3)
-                .unborn()
+                .notBootstrapped()
                 .memory(FOUNDED_BY_THREE)
                 .specAsksFor(5, 0)
                 .member(1)
@@ -177,7 +177,7 @@ class DataLossTest {
     @Test
     void bootstrapMemberWithAnUnreadableDiskStallsForAPerson() {
         Scene scene = Scene.of(1)
-                .unborn()
+                .notBootstrapped()
                 .memory(Memory.NOTHING.bootstrapping(1, 0))
                 .member(1)
                 .refusing(Disk.CORRUPT)

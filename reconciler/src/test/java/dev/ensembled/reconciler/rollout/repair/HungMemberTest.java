@@ -137,7 +137,7 @@ public class HungMemberTest {
 
     @Test
     void serverAtItsConnectionLimitOrOnALostNodeIsNotHung() {
-        assertStalls(hung(TOO_LONG_AGO).member(2).turnedAway().scene(), Gate.UNKNOWN_MEMBER, "cannot be read");
+        assertStalls(hung(TOO_LONG_AGO).member(2).rejectedProbe().scene(), Gate.UNKNOWN_MEMBER, "cannot be read");
         assertStalls(hung(TOO_LONG_AGO).member(2).lostFromSight().scene(), Gate.UNKNOWN_MEMBER, "node-2");
     }
 

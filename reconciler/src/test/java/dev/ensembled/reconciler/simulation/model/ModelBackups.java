@@ -110,7 +110,7 @@ public final class ModelBackups implements BackupJobs {
     public Backups observe(Desired desired, EnsembleStatus status) {
         advanceJobs();
         // Like the daemon, drop the jobs of a resource that was recreated without its status.
-        Optional<RestoreSource> requested = status.memory().wantedData();
+        Optional<RestoreSource> requested = status.memory().desiredDataSource();
         fill = fill.filter(job -> status.memory().restoreSource().equals(Optional.of(job.step.from())));
         checked = checked.filter(from -> requested.equals(Optional.of(from)));
         unreadable = unreadable.filter(from -> requested.equals(Optional.of(from)));

@@ -7,13 +7,13 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /** Corrupts transaction log files. */
-final class Nonsense {
+final class LogCorruption {
     /** The path prefix of the ledger's znodes. */
     private static final byte[] NAME = "/ledger-".getBytes(StandardCharsets.US_ASCII);
 
     private static final int BLOCK = 4096;
 
-    private Nonsense() {}
+    private LogCorruption() {}
 
     /**
      * Overwrites the path of a transaction in the middle of the log, so that its checksum is wrong. The end-of-record

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * retry. The longest waiting goes first, so a proposal that changes constantly cannot starve the others. Not
  * thread-safe.
  */
-final class PlanTurns {
+final class PlanQueue {
     /** After this many failures, the failure is reported and retries slow down. */
     private static final int FAST_ATTEMPTS = 3;
 
@@ -27,7 +27,7 @@ final class PlanTurns {
     private final Map<String, Turn> turns = new HashMap<>();
     private long plans;
 
-    PlanTurns(Clock clock) {
+    PlanQueue(Clock clock) {
         this.clock = clock;
     }
 

@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * large fleet, so that the API server gets only a few of these requests per second regardless of the number of
  * ensembles. Thread-safe.
  */
-public final class RememberedSecrets implements SecretStore {
+public final class CachingSecretStore implements SecretStore {
     private static final Duration MIN_TTL = Duration.ofSeconds(60);
     private static final Duration TTL_PER_SECRET = Duration.ofMillis(500);
 
@@ -25,7 +25,7 @@ public final class RememberedSecrets implements SecretStore {
     private final Clock clock;
     private final Map<String, CacheEntry> cache = new ConcurrentHashMap<>();
 
-    public RememberedSecrets(KubernetesClient client, Clock clock) {
+    public CachingSecretStore(KubernetesClient client, Clock clock) {
         this.client = client;
         this.clock = clock;
     }

@@ -37,28 +37,28 @@ import java.util.concurrent.atomic.AtomicInteger;
  *   <li>a terminating pod is gone a moment later.
  * </ol>
  */
-final class PlayedKubelet implements AutoCloseable, ResourceEventHandler<Pod> {
+final class SimulatedKubelet implements AutoCloseable, ResourceEventHandler<Pod> {
     private static final int BOOT_MILLIS = 1_000;
     private static final int STOP_MILLIS = 300;
     private static final int THREADS = 8;
 
     private final KubernetesClient client;
-    private final PlayedServers servers;
-    private final Map<String, PlayedPod> pods = new ConcurrentHashMap<>();
-    private final Map<String, PlayedEnsemble> ensembles = new ConcurrentHashMap<>();
+    private final SimulatedServers servers;
+    private final Map<String, SimulatedPod> pods = new ConcurrentHashMap<>();
+    private final Map<String, SimulatedQuorum> ensembles = new ConcurrentHashMap<>();
     private final Set<String> disks = ConcurrentHashMap.newKeySet();
     private final AtomicInteger addresses = new AtomicInteger(256);
     private final ScheduledExecutorService work = Executors.newScheduledThreadPool(THREADS);
     private final SharedIndexInformer<Pod> informer;
 
     /** A running pod, and whether it was reported as ready. */
-    private static final class PlayedPod {
+    private static final class SimulatedPod {
         private final Pod pod;
         private final InetAddress address;
         private boolean started;
         private boolean ready;
 
-        PlayedPod(Pod pod, InetAddress address) {
+        SimulatedPod(Pod pod, InetAddress address) {
             this.pod = pod;
             this.address = address;
         }
@@ -78,7 +78,7 @@ final class PlayedKubelet implements AutoCloseable, ResourceEventHandler<Pod> {
         }
     }
 
-    PlayedKubelet(KubernetesClient client, PlayedServers servers) {
+    SimulatedKubelet(KubernetesClient client, SimulatedServers servers) {
         this.client = client;
         this.servers = servers;
         informer = client.pods()
@@ -102,44 +102,44 @@ final class PlayedKubelet implements AutoCloseable, ResourceEventHandler<Pod> {
         if (pod.getMetadata().getDeletionTimestamp() != null) {
             after(STOP_MILLIS, () -> stop(uid, pod));
         } else if (!pods.containsKey(uid)) {
-            PlayedPod played = new PlayedPod(pod, nextAddress());
+            SimulatedPod played = new SimulatedPod(pod, nextAddress());
             pods.put(uid, played);
             after(0, () -> report(played, false));
         }
-        PlayedPod played = pods.get(uid);
+        SimulatedPod played = pods.get(uid);
         if (played != null && !played.started && mayStart(played, pod)) {
             played.started = true;
             after(BOOT_MILLIS, () -> start(uid, played));
         }
     }
 
-    private boolean mayStart(PlayedPod played, Pod pod) {
+    private boolean mayStart(SimulatedPod played, Pod pod) {
         Map<String, String> annotations = pod.getMetadata().getAnnotations();
         return disks.contains(played.disk()) || (annotations != null && annotations.containsKey(StartPermitText.KEY));
     }
 
     @Override
     public void onDelete(Pod pod, boolean finalStateUnknown) {
-        PlayedPod gone = pods.remove(pod.getMetadata().getUid());
+        SimulatedPod gone = pods.remove(pod.getMetadata().getUid());
         if (gone != null) {
             servers.stop(gone.address);
         }
     }
 
-    private void start(String uid, PlayedPod played) {
+    private void start(String uid, SimulatedPod played) {
         if (pods.containsKey(uid)) {
             disks.add(played.disk());
             servers.start(
                     played.address,
                     ensembles.computeIfAbsent(
-                            played.ensemble(), name -> new PlayedEnsemble(name, FleetBenchmark.VERSION, 3)),
+                            played.ensemble(), name -> new SimulatedQuorum(name, FleetBenchmark.VERSION, 3)),
                     played.server());
             reportAll(played.ensemble());
         }
     }
 
     private void stop(String uid, Pod pod) {
-        PlayedPod gone = pods.remove(uid);
+        SimulatedPod gone = pods.remove(uid);
         if (gone != null) {
             servers.stop(gone.address);
             client.pods().resource(pod).withGracePeriod(0).delete();
@@ -159,13 +159,13 @@ final class PlayedKubelet implements AutoCloseable, ResourceEventHandler<Pod> {
                 });
     }
 
-    private void report(PlayedPod played, boolean ready) {
+    private void report(SimulatedPod played, boolean ready) {
         played.ready = ready;
         String status = client.getKubernetesSerialization().asJson(Map.of("status", status(played, ready)));
         client.pods().resource(played.pod).subresource("status").patch(PatchContext.of(PatchType.JSON_MERGE), status);
     }
 
-    private static PodStatus status(PlayedPod played, boolean ready) {
+    private static PodStatus status(SimulatedPod played, boolean ready) {
         String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
         String address = played.address.getHostAddress();
         return new PodStatusBuilder()

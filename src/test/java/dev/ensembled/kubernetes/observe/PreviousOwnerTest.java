@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class FormerOwnerTest {
+class PreviousOwnerTest {
     @Test
     void objectWithoutMarksHasNoOwner() {
         assertThat(owner(metadata())).isEmpty();
@@ -24,10 +24,10 @@ class FormerOwnerTest {
         ObjectMetaBuilder ofHelm = metadata().addToAnnotations("meta.helm.sh/release-name", "solr");
         Service service = new ServiceBuilder().withMetadata(ofHelm.build()).build();
 
-        assertThat(FormerOwner.of(List.of(set(metadata()), set(ofHelm), service)))
+        assertThat(PreviousOwner.of(List.of(set(metadata()), set(ofHelm), service)))
                 .hasValueSatisfying(owner -> {
                     assertThat(owner.owner()).isEqualTo("the Helm release solr");
-                    assertThat(owner.farewell())
+                    assertThat(owner.releaseInstructions())
                             .contains("kubectl -n streaming delete secret -l owner=helm,name=solr")
                             .endsWith(
                                     "kubectl -n streaming annotate StatefulSet/zk Service/zk meta.helm.sh/release-name-");
@@ -64,7 +64,7 @@ class FormerOwnerTest {
                         .withName("zk")
                         .withController(true)
                         .endOwnerReference()))
-                .hasValueSatisfying(owner -> assertThat(owner.farewell())
+                .hasValueSatisfying(owner -> assertThat(owner.releaseInstructions())
                         .contains(
                                 "kubectl -n streaming patch ZookeeperCluster.v1beta1.zookeeper.pravega.io/zk --type=merge"
                                         + " --patch '{\"metadata\":{\"finalizers\":null}}'"));
@@ -86,12 +86,12 @@ class FormerOwnerTest {
 
         assertThat(owner(labelled)).hasValueSatisfying(owner -> {
             assertThat(owner.owner()).isEqualTo("the Argo CD application search");
-            assertThat(owner.farewell()).endsWith("label StatefulSet/zk app.kubernetes.io/instance-");
+            assertThat(owner.releaseInstructions()).endsWith("label StatefulSet/zk app.kubernetes.io/instance-");
         });
     }
 
-    private static Optional<FormerOwner> owner(ObjectMetaBuilder metadata) {
-        return FormerOwner.of(List.of(set(metadata)));
+    private static Optional<PreviousOwner> owner(ObjectMetaBuilder metadata) {
+        return PreviousOwner.of(List.of(set(metadata)));
     }
 
     private static ObjectMetaBuilder metadata() {

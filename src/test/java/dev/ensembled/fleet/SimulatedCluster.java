@@ -9,13 +9,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /** Everything behind the API server that this process simulates: nodes, volumes, kubelets and servers. */
-record Played(PlayedNodes nodes, PlayedVolumes volumes, PlayedServers servers, PlayedKubelet kubelet)
+record SimulatedCluster(
+        SimulatedNodes nodes, SimulatedVolumes volumes, SimulatedServers servers, SimulatedKubelet kubelet)
         implements AutoCloseable {
 
-    static Played on(KubernetesClient client, Path directory) {
-        PlayedServers servers = new PlayedServers(directory);
-        return new Played(
-                new PlayedNodes(client), new PlayedVolumes(client), servers, new PlayedKubelet(client, servers));
+    static SimulatedCluster on(KubernetesClient client, Path directory) {
+        SimulatedServers servers = new SimulatedServers(directory);
+        return new SimulatedCluster(
+                new SimulatedNodes(client),
+                new SimulatedVolumes(client),
+                servers,
+                new SimulatedKubelet(client, servers));
     }
 
     /**

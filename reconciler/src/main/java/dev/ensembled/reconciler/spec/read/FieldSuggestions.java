@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Suggests the right field for names that users know from Helm charts, other operators and Kubernetes itself. */
-final class OtherPlaces {
+final class FieldSuggestions {
     private static final String HEAP = "jvm.heap";
     private static final String OPTIONS = "jvm.options";
     private static final String SERVERS = "voters, and spec.observers for servers that do not vote";
@@ -100,7 +100,7 @@ final class OtherPlaces {
             "topologySpreadConstraints",
             "volumes");
 
-    private OtherPlaces() {}
+    private FieldSuggestions() {}
 
     /** Returns the spec path at which an unknown field belongs; empty if there is no suggestion. */
     static Optional<String> of(String path) {

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Sends four-letter words to a ZooKeeper server. */
-public final class ServerWords {
+public final class FourLetterWordSender {
     private static final int CLIENT_PORT = 2181;
     private static final int CONNECT_MILLIS = 250;
     private static final int READ_MILLIS = 500;
@@ -21,7 +21,7 @@ public final class ServerWords {
     private static final Pattern SERVING = Pattern.compile("^Mode: (leader|follower|observer)$", Pattern.MULTILINE);
     private static final Pattern VERSION = Pattern.compile("^Zookeeper version: ([0-9.]+)", Pattern.MULTILINE);
 
-    private ServerWords() {}
+    private FourLetterWordSender() {}
 
     /** Adds the default client port to an address that has no port. */
     static String withPort(String address) {

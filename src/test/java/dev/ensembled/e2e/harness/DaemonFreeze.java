@@ -26,7 +26,7 @@ import java.util.Map;
  * Freezes a daemon between its decision to evict a server and the API call. All its threads are suspended while clocks
  * keep running and connections stay open, as if its machine were paused.
  */
-public final class Standstill implements AutoCloseable {
+public final class DaemonFreeze implements AutoCloseable {
     private static final String FENCE = "dev.ensembled.kubernetes.client.WriteFence";
     private static final String CHECK = "before";
     private static final String DISRUPTION = "dev.ensembled.kubernetes.act.Disruptions.ask";
@@ -42,11 +42,11 @@ public final class Standstill implements AutoCloseable {
         AFTER_THE_CHECK_OF_THE_LEASE
     }
 
-    private Standstill(VirtualMachine machine) {
+    private DaemonFreeze(VirtualMachine machine) {
         this.machine = machine;
     }
 
-    static Standstill attach(int port) {
+    static DaemonFreeze attach(int port) {
         AttachingConnector sockets = Bootstrap.virtualMachineManager().attachingConnectors().stream()
                 .filter(connector -> connector.name().equals("com.sun.jdi.SocketAttach"))
                 .findFirst()
@@ -55,7 +55,7 @@ public final class Standstill implements AutoCloseable {
         arguments.get("hostname").setValue("127.0.0.1");
         arguments.get("port").setValue(Integer.toString(port));
         try {
-            return new Standstill(sockets.attach(arguments));
+            return new DaemonFreeze(sockets.attach(arguments));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (IllegalConnectorArgumentsException e) {
@@ -72,7 +72,7 @@ public final class Standstill implements AutoCloseable {
         try {
             while (System.nanoTime() < deadline) {
                 EventSet events = machine.eventQueue().remove(1_000);
-                if (events != null && events.stream().anyMatch(Standstill::isDisruption)) {
+                if (events != null && events.stream().anyMatch(DaemonFreeze::isDisruption)) {
                     request.disable();
                     return;
                 }

@@ -9,14 +9,14 @@ import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import java.util.Map;
 
 /** The provisioner of a StorageClass whose volumes exist only as API objects. */
-final class PlayedVolumes implements AutoCloseable, ResourceEventHandler<PersistentVolumeClaim> {
+final class SimulatedVolumes implements AutoCloseable, ResourceEventHandler<PersistentVolumeClaim> {
     static final String CLASS = "played";
     private static final String PROVISIONER = "played.ensembled.example/none";
 
     private final KubernetesClient client;
     private final SharedIndexInformer<PersistentVolumeClaim> claims;
 
-    PlayedVolumes(KubernetesClient client) {
+    SimulatedVolumes(KubernetesClient client) {
         this.client = client;
         client.resource(new StorageClassBuilder()
                         .withNewMetadata()
@@ -36,7 +36,7 @@ final class PlayedVolumes implements AutoCloseable, ResourceEventHandler<Persist
             client.resource(new PersistentVolumeBuilder()
                             .withNewMetadata()
                             .withName("played-" + claim.getMetadata().getUid())
-                            .addToLabels(PlayedNodes.LABEL, "true")
+                            .addToLabels(SimulatedNodes.LABEL, "true")
                             .endMetadata()
                             .withNewSpec()
                             .withStorageClassName(CLASS)
@@ -67,7 +67,7 @@ final class PlayedVolumes implements AutoCloseable, ResourceEventHandler<Persist
     @Override
     public void close() {
         claims.close();
-        Played.deleteAll(client.persistentVolumes().withLabel(PlayedNodes.LABEL)::delete);
+        SimulatedCluster.deleteAll(client.persistentVolumes().withLabel(SimulatedNodes.LABEL)::delete);
         client.storage().v1().storageClasses().withName(CLASS).delete();
     }
 }

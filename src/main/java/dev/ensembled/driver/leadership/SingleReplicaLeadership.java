@@ -7,7 +7,7 @@ import java.util.Optional;
  * local mode by the lock on the state directory, and in a cluster by a Deployment that stops the old pod before it
  * starts the new one.
  */
-public final class Alone implements Leadership {
+public final class SingleReplicaLeadership implements Leadership {
     private volatile boolean closed;
 
     @Override

@@ -11,10 +11,10 @@ import javax.net.ssl.X509TrustManager;
  * A trust manager without host name verification. The JDK's HTTP client always requests that verification, but the
  * delegate performs it only when it is given the connection.
  */
-final class NamelessTrustManager extends X509ExtendedTrustManager {
+final class NoHostnameTrustManager extends X509ExtendedTrustManager {
     private final X509TrustManager delegate;
 
-    NamelessTrustManager(X509TrustManager delegate) {
+    NoHostnameTrustManager(X509TrustManager delegate) {
         this.delegate = delegate;
     }
 

@@ -4,15 +4,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.ensembled.cli.adopt.FoundEnsemble;
 import dev.ensembled.cli.report.DaemonHealth;
+import dev.ensembled.cli.report.DiagnosticsCollector;
 import dev.ensembled.cli.report.Report;
-import dev.ensembled.cli.report.Surroundings;
 import dev.ensembled.cli.text.Documents;
 import dev.ensembled.client.EnsembleResource;
 import dev.ensembled.client.TargetException;
 import dev.ensembled.kubernetes.client.ApiFailure;
 import dev.ensembled.reconciler.desired.ObjectNames;
 import dev.ensembled.reconciler.observed.Member.HostPort;
-import dev.ensembled.zookeeper.WordAnswers;
+import dev.ensembled.zookeeper.FourLetterWordResponses;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.LocalPortForward;
@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /** Collects objects and logs from a cluster with the user's own permissions. Reads no Secrets, and changes nothing. */
-final class ClusterSurroundings implements Surroundings {
+final class ClusterDiagnosticsCollector implements DiagnosticsCollector {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String LOG_LIMITS = "&tailLines=3000&limitBytes=524288";
     private static final int LIST_LIMIT = 500;
@@ -44,7 +44,7 @@ final class ClusterSurroundings implements Surroundings {
     private final KubernetesClient client;
     private final String daemonNamespace;
 
-    ClusterSurroundings(KubernetesClient client, String daemonNamespace) {
+    ClusterDiagnosticsCollector(KubernetesClient client, String daemonNamespace) {
         this.client = client;
         this.daemonNamespace = daemonNamespace;
     }
@@ -138,7 +138,7 @@ final class ClusterSurroundings implements Surroundings {
         try (LocalPortForward tunnel =
                 client.pods().inNamespace(namespace).withName(pod).portForward(port)) {
             HostPort server = new HostPort("127.0.0.1", tunnel.getLocalPort());
-            WordAnswers.WORDS.forEach(
+            FourLetterWordResponses.WORDS.forEach(
                     word -> report.text(directory + pod + "-" + word + ".txt", () -> answer(word, server, tunnel)));
         } catch (IOException | KubernetesClientException e) {
             report.text(directory + pod + "-srvr.txt", () -> {
@@ -149,7 +149,7 @@ final class ClusterSurroundings implements Surroundings {
 
     /** If the API server rejects a port-forward, its connections just close without a response. */
     private static String answer(String word, HostPort server, LocalPortForward tunnel) throws IOException {
-        String answer = WordAnswers.to(word, server);
+        String answer = FourLetterWordResponses.to(word, server);
         if (answer.isEmpty()) {
             throw new IOException("no answer through a forwarded port"
                     + (tunnel.errorOccurred() ? ": " + tunnel.getServerThrowables() + tunnel.getClientThrowables() : "")

@@ -30,14 +30,14 @@ import java.util.Optional;
  * @param earlier the number of early steps that are omitted
  * @param changes the spec changes that are rolled out; null if they are unknown
  */
-public record RollLine(
+public record RolloutTimeline(
         String commit, boolean active, String end, int earlier, List<RollStep> steps, ChangesView changes) {
-    static final RollLine NONE = new RollLine("", false, "", 0, List.of(), null);
+    static final RolloutTimeline NONE = new RolloutTimeline("", false, "", 0, List.of(), null);
 
     /** Keeps the timeline readable. The history shows all steps. */
     private static final int MAX_DONE_STEPS = 24;
 
-    static RollLine of(ReconcileCycle.Result result, Summary summary, Instant now) {
+    static RolloutTimeline of(ReconcileCycle.Result result, Summary summary, Instant now) {
         Optional<RecordedCommit> newest = result.history().newest();
         if (newest.isEmpty()) {
             return NONE;
@@ -55,7 +55,7 @@ public record RollLine(
             steps.addAll(now(commit, result, summary));
             steps.addAll(next(commit, result, now));
         }
-        return new RollLine(
+        return new RolloutTimeline(
                 EnsembleRow.shortened(SafeText.of(commit.commit())),
                 active,
                 end(commit),
@@ -111,12 +111,12 @@ public record RollLine(
     }
 
     private static List<RollStep> next(RecordedCommit commit, ReconcileCycle.Result result, Instant now) {
-        return Outlook.of(commit, result, now)
+        return RolloutForecast.of(commit, result, now)
                 .map(outlook -> next(outlook, result))
                 .orElse(List.of());
     }
 
-    private static List<RollStep> next(Outlook outlook, ReconcileCycle.Result result) {
+    private static List<RollStep> next(RolloutForecast outlook, ReconcileCycle.Result result) {
         List<RollStep> next = new ArrayList<>();
         outlook.steps().stream()
                 .filter(step -> step.step().kind() != StepKind.RunningSanityTest)

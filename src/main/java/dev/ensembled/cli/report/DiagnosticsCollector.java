@@ -3,7 +3,7 @@ package dev.ensembled.cli.report;
 import dev.ensembled.client.EnsembleResource;
 
 /** Collects diagnostics for a report from the environment in which the ensembles run: a cluster, or this machine. */
-public interface Surroundings extends AutoCloseable {
+public interface DiagnosticsCollector extends AutoCloseable {
 
     /** Adds the daemon: its version, its state and its log. */
     void addDaemon(Report report);

@@ -6,12 +6,12 @@ import java.time.Duration;
 import java.util.List;
 
 /** A server's raw responses to the four-letter words that the daemon uses to observe it, for display to the user. */
-public final class WordAnswers {
+public final class FourLetterWordResponses {
     public static final List<String> WORDS = List.of("srvr", "mntr", "conf");
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private WordAnswers() {}
+    private FourLetterWordResponses() {}
 
     /** Returns the response to one command, without the metrics that contain znode names. */
     public static String to(String word, HostPort server) throws IOException {

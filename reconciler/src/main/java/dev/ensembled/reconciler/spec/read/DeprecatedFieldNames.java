@@ -12,14 +12,14 @@ import java.util.Map;
 /**
  * Supports the deprecated names of renamed fields, so that existing files, manifests and stored resources keep working.
  */
-public final class FormerNames {
+public final class DeprecatedFieldNames {
     /** Maps the old path of each renamed field to its current name. */
     private static final Map<String, String> CURRENT_NAMES = Map.of(
             "spec.deletion", "deletionPolicy",
             "spec.storage.deletion", "deletionPolicy",
             "spec.rollout.memberTimeout", "progressDeadline");
 
-    private FormerNames() {}
+    private DeprecatedFieldNames() {}
 
     /**
      * Returns the document with current field names, and warns about each deprecated name. If both names are set, the

@@ -10,12 +10,12 @@ import org.eclipse.jgit.lib.ObjectId;
  * @param proven whether a chain of commits connects the two; commit ids are hashes, so the chain cannot be forged
  * @param unknown why descent could be neither proven nor ruled out; empty otherwise
  */
-public record Descent(boolean proven, Optional<String> unknown) {
-    public static final Descent PROVEN = new Descent(true, Optional.empty());
-    public static final Descent EXCLUDED = new Descent(false, Optional.empty());
+public record Ancestry(boolean proven, Optional<String> unknown) {
+    public static final Ancestry PROVEN = new Ancestry(true, Optional.empty());
+    public static final Ancestry EXCLUDED = new Ancestry(false, Optional.empty());
 
-    public static Descent unknown(String reason) {
-        return new Descent(false, Optional.of(reason));
+    public static Ancestry unknown(String reason) {
+        return new Ancestry(false, Optional.of(reason));
     }
 
     /** Determines whether one commit is a descendant of another. */
@@ -25,6 +25,6 @@ public record Descent(boolean proven, Optional<String> unknown) {
          *
          * @throws IOException if the history cannot be examined now; the caller retries
          */
-        Descent of(ObjectId commit, ObjectId ancestor) throws IOException;
+        Ancestry of(ObjectId commit, ObjectId ancestor) throws IOException;
     }
 }

@@ -20,11 +20,11 @@ import java.util.stream.Stream;
  * @param last the final revision
  * @param logLeaves whether the transaction log has its own volume although the spec no longer asks for one
  */
-record WantedRevision(Observed observed, Revision last, boolean logLeaves) {
-    static WantedRevision of(Desired desired, Observed observed, Revision last) {
+record TargetRevision(Observed observed, Revision last, boolean logLeaves) {
+    static TargetRevision of(Desired desired, Observed observed, Revision last) {
         boolean logLeaves = desired.spec().storage().log() == null
-                && observed.volumes().stream().anyMatch(Volume::isOfLog);
-        return new WantedRevision(observed, last, logLeaves);
+                && observed.volumes().stream().anyMatch(Volume::isLogVolume);
+        return new TargetRevision(observed, last, logLeaves);
     }
 
     /** Whether all servers have moved their transaction log off its own volume. */

@@ -11,7 +11,7 @@ import java.util.TreeMap;
  *
  * @see dev.ensembled.zookeeper.ServerProbe
  */
-final class PlayedEnsemble {
+final class SimulatedQuorum {
     private static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests\n";
 
     private final String name;
@@ -21,7 +21,7 @@ final class PlayedEnsemble {
     private int leader;
     private long epoch;
 
-    PlayedEnsemble(String name, String version, int voters) {
+    SimulatedQuorum(String name, String version, int voters) {
         this.name = name;
         this.version = version;
         this.voters = voters;

@@ -23,10 +23,10 @@ import org.apache.zookeeper.server.ZooKeeperServer;
 
 /**
  * Simulates thousands of servers. Each listens on ZooKeeper's client port at its own address in 127.0.0.0/8, so an
- * address without a server refuses connections. The {@link PlayedEnsemble} answers four-letter words. Sessions, which
+ * address without a server refuses connections. The {@link SimulatedQuorum} answers four-letter words. Sessions, which
  * the sanity test opens, are relayed to one real server that all share.
  */
-final class PlayedServers implements Closeable {
+final class SimulatedServers implements Closeable {
     private static final int PORT = 2181;
     private static final int WORD = 4;
 
@@ -39,9 +39,9 @@ final class PlayedServers implements Closeable {
     private final Set<String> hanging = ConcurrentHashMap.newKeySet();
     private final ServerCnxnFactory sessions;
 
-    private record Listener(PlayedEnsemble ensemble, int id, ServerSocket socket) {}
+    private record Listener(SimulatedQuorum ensemble, int id, ServerSocket socket) {}
 
-    PlayedServers(Path directory) {
+    SimulatedServers(Path directory) {
         try {
             Files.createDirectories(directory);
             sessions = ServerCnxnFactory.createFactory(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -54,7 +54,7 @@ final class PlayedServers implements Closeable {
         }
     }
 
-    void start(InetAddress address, PlayedEnsemble ensemble, int id) {
+    void start(InetAddress address, SimulatedQuorum ensemble, int id) {
         try {
             Listener listener = new Listener(ensemble, id, new ServerSocket(PORT, 0, address));
             listeners.put(address, listener);
@@ -140,7 +140,7 @@ final class PlayedServers implements Closeable {
 
     @Override
     public void close() {
-        listeners.values().forEach(PlayedServers::close);
+        listeners.values().forEach(SimulatedServers::close);
         sessions.shutdown();
         threads.shutdownNow();
     }

@@ -17,25 +17,25 @@ import java.util.stream.Collectors;
  * that such tools leave in metadata.
  *
  * @param owner the owner's kind and name
- * @param farewell instructions for making the owner give up the objects without deleting them
+ * @param releaseInstructions instructions for making the owner give up the objects without deleting them
  */
-public record FormerOwner(String owner, String farewell) {
+public record PreviousOwner(String owner, String releaseInstructions) {
 
     /** An ownership mark on an object. All objects with the same owner have equal marks. */
-    private record Mark(String owner, String farewell, String removal) {}
+    private record Mark(String owner, String releaseInstructions, String removal) {}
 
     /**
      * Returns the first owner found among the given objects, which must share a namespace; empty if none has an owner.
      */
-    public static Optional<FormerOwner> of(Collection<? extends HasMetadata> objects) {
+    public static Optional<PreviousOwner> of(Collection<? extends HasMetadata> objects) {
         return objects.stream()
                 .flatMap(object -> mark(object).stream())
                 .findFirst()
-                .map(mark -> new FormerOwner(
+                .map(mark -> new PreviousOwner(
                         mark.owner(),
                         mark.removal().isEmpty()
-                                ? mark.farewell()
-                                : mark.farewell() + ", then remove its mark: " + removal(mark, objects)));
+                                ? mark.releaseInstructions()
+                                : mark.releaseInstructions() + ", then remove its mark: " + removal(mark, objects)));
     }
 
     private static String removal(Mark mark, Collection<? extends HasMetadata> objects) {

@@ -14,7 +14,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /** Simulated nodes, whose taint only the benchmark's pods tolerate. Renewing their Leases keeps them Ready. */
-final class PlayedNodes implements AutoCloseable {
+final class SimulatedNodes implements AutoCloseable {
     static final String LABEL = "ensembled.example/played";
     private static final int COUNT = 3;
     private static final int HEARTBEAT_SECONDS = 10;
@@ -24,7 +24,7 @@ final class PlayedNodes implements AutoCloseable {
     private final KubernetesClient client;
     private final ScheduledExecutorService heartbeat = Executors.newSingleThreadScheduledExecutor();
 
-    PlayedNodes(KubernetesClient client) {
+    SimulatedNodes(KubernetesClient client) {
         this.client = client;
         for (int number = 1; number <= COUNT; number++) {
             client.resource(node(number)).serverSideApply();

@@ -24,14 +24,14 @@ import java.util.stream.Collectors;
  *
  * @param steps the steps, including those behind a gate that a user or a controller must open
  */
-record Outlook(List<ForecastStep> steps, Ending ending) {
+record RolloutForecast(List<ForecastStep> steps, Ending ending) {
     /** Returns the outlook; empty if no forecast is possible. */
-    static Optional<Outlook> of(RecordedCommit commit, ReconcileCycle.Result result, Instant now) {
+    static Optional<RolloutForecast> of(RecordedCommit commit, ReconcileCycle.Result result, Instant now) {
         Observed observed = result.observed();
         boolean applied = observed.objects().stream().noneMatch(ObjectState::isPending);
         try {
             return observed.revisions()
-                    .wanted()
+                    .desired()
                     .filter(wanted -> applied)
                     .map(wanted -> of(restarted(commit), result.ensemble(), observed, wanted, now));
         } catch (RuntimeException e) {
@@ -41,7 +41,7 @@ record Outlook(List<ForecastStep> steps, Ending ending) {
         }
     }
 
-    private static Outlook of(
+    private static RolloutForecast of(
             Set<Integer> restarted, StoredEnsemble accepted, Observed observed, Revision wanted, Instant now) {
         Observed recovered = Forecast.assumingReturn(accepted, observed, wanted, restarted, now);
         Forecast forecast = Forecast.of(accepted, recovered, wanted, now);
@@ -49,7 +49,7 @@ record Outlook(List<ForecastStep> steps, Ending ending) {
         Optional<Continuation> continuation = Continuation.of(forecast, accepted, recovered, wanted, now);
         List<ForecastStep> steps = new ArrayList<>(forecast.steps());
         continuation.ifPresent(more -> steps.addAll(more.steps()));
-        return new Outlook(
+        return new RolloutForecast(
                 List.copyOf(steps), continuation.map(Continuation::ending).orElse(forecast.ending()));
     }
 

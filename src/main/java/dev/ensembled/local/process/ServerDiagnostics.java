@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Diagnoses a local server from its logs, and supplies the shell commands for the remedies. */
-record ServerTroubles(ServerDirectory files, SlotState state) implements Diagnosis.Commands {
+record ServerDiagnostics(ServerDirectory files, SlotState state) implements Diagnosis.Commands {
     /** A server that cannot sync keeps retrying, and logs the reason each time. */
     private static final Duration RECENT = Duration.ofSeconds(25);
 

@@ -9,7 +9,7 @@ import dev.ensembled.client.EnsembleResource;
 import dev.ensembled.local.Endpoints;
 import dev.ensembled.local.file.JsonFile;
 import dev.ensembled.reconciler.observed.Member.HostPort;
-import dev.ensembled.zookeeper.WordAnswers;
+import dev.ensembled.zookeeper.FourLetterWordResponses;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.URI;
@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * Collects diagnostics from a local daemon's state directory. Secrets are read only to redact their values from the
  * report.
  */
-public record LocalSurroundings(Path dir) implements Surroundings {
+public record LocalDiagnosticsCollector(Path dir) implements DiagnosticsCollector {
     private static final int MAX_TAIL_BYTES = 512 * 1024;
     private static final Set<String> SECRET_FILES = Set.of("token", "super.json");
 
@@ -57,8 +57,9 @@ public record LocalSurroundings(Path dir) implements Surroundings {
             if (member.clientAddress() != null) {
                 URI address = URI.create("zk://" + member.clientAddress());
                 HostPort server = new HostPort(address.getHost(), address.getPort());
-                WordAnswers.WORDS.forEach(word -> report.text(
-                        directory + "server-" + member.id() + "/" + word + ".txt", () -> WordAnswers.to(word, server)));
+                FourLetterWordResponses.WORDS.forEach(word -> report.text(
+                        directory + "server-" + member.id() + "/" + word + ".txt",
+                        () -> FourLetterWordResponses.to(word, server)));
             }
         }
     }

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
  * @param timeout the time after which the ensemble is returned in whatever state it is in
  * @param progress receives a line for each change
  */
-record Awaited(Ensembles ensembles, Duration timeout, Consumer<String> progress) {
+record EnsemblePoller(Ensembles ensembles, Duration timeout, Consumer<String> progress) {
     private static final Duration POLL = Duration.ofSeconds(1);
 
     EnsembleResource until(
